@@ -12,12 +12,18 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.replica.Failure;
+import io.quorate.v1.CampaignResponse;
+import io.quorate.v1.ChangeResponse;
+import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
-import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.TxnResponse;
 
-import java.util.Set;
+import java.util.Optional;
 
 /**
  * Refuses requests and answers for which there is no memory: a request before anything handles it,
@@ -25,13 +31,6 @@ import java.util.Set;
  * not what the write found. A request on a stream counts until the stream takes it over.
  */
 final class Bounding implements ServerInterceptor {
-
-    /** Writes whose answers contain the replaced versions. */
-    private static final Set<String> WRITES =
-            Set.of(
-                    KvGrpc.getPutMethod().getFullMethodName(),
-                    KvGrpc.getDeleteMethod().getFullMethodName(),
-                    KvGrpc.getTxnMethod().getFullMethodName());
 
     static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
@@ -106,8 +105,10 @@ final class Bounding implements ServerInterceptor {
             if (isRefused) return;
             boolean isOne = getMethodDescriptor().getType().serverSendsOneMessage();
             if (isOne && isLarge(answer) && !memory.answers().hasRoom()) {
-                boolean isWrite = WRITES.contains(getMethodDescriptor().getFullMethodName());
-                end(isWrite ? notTold() : failures.of(TOO_MANY_ANSWERS));
+                end(
+                        receipt(answer)
+                                .map(Bounding::notTold)
+                                .orElseGet(() -> failures.of(TOO_MANY_ANSWERS)));
             } else {
                 super.sendMessage(answer);
             }
@@ -126,13 +127,27 @@ final class Bounding implements ServerInterceptor {
         }
     }
 
-    private static StatusRuntimeException notTold() {
+    /** The header of a large answer, if the answer reports a change. */
+    private static Optional<ResponseHeader> receipt(Object answer) {
+        return switch (answer) {
+            case PutResponse put -> Optional.of(put.getHeader());
+            case DeleteResponse delete -> Optional.of(delete.getHeader());
+            case TxnResponse txn -> Optional.of(txn.getHeader());
+            case LockResponse lock -> Optional.of(lock.getHeader());
+            case CampaignResponse campaign -> Optional.of(campaign.getHeader());
+            case ChangeResponse members -> Optional.of(members.getHeader());
+            default -> Optional.empty();
+        };
+    }
+
+    private static StatusRuntimeException notTold(ResponseHeader receipt) {
         return Failures.status(
                 Code.RESOURCE_EXHAUSTED,
-                "the write is done; there is no memory for an answer that says what was there",
+                "the write is done; there is no memory for its answer",
                 ErrorDetail.newBuilder()
                         .setReason(ErrorReason.ANSWER_NOT_KEPT)
-                        .setOutcome(OperationOutcome.DONE));
+                        .setOutcome(OperationOutcome.DONE)
+                        .setReceipt(receipt));
     }
 
     private static boolean isLarge(Object answer) {

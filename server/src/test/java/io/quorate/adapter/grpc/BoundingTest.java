@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,13 +18,20 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Fence;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
+import io.quorate.v1.ResponseHeader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +66,7 @@ final class BoundingTest {
                         .addStreamTracerFactory(Metered.factory(memory, Runnable::run))
                         .intercept(new Bounding(memory, new Failures(new PeerDirectory())))
                         .addService(new Keeper())
+                        .addService(new Locker())
                         .build()
                         .start();
         channel =
@@ -70,6 +79,17 @@ final class BoundingTest {
     void stop() {
         channel.shutdownNow();
         server.shutdownNow();
+    }
+
+    /** Grants each lock at revision 7, with its name as the key. */
+    private static final class Locker extends LocksGrpc.LocksImplBase {
+        @Override
+        public void lock(LockRequest request, StreamObserver<LockResponse> answer) {
+            var header = ResponseHeader.newBuilder().setRevision(7);
+            var place = Fence.newBuilder().setKey(request.getName());
+            answer.onNext(LockResponse.newBuilder().setHeader(header).setFence(place).build());
+            answer.onCompleted();
+        }
     }
 
     /** Answers each request with the lease that it names. */
@@ -112,6 +132,18 @@ final class BoundingTest {
         var why = (StatusRuntimeException) next();
         assertEquals(ErrorReason.OVERLOADED, Failures.detail(Failures.rpc(why)).getReason());
         assertEquals(1, memory.requests().refused());
+    }
+
+    @Test
+    void aChangeWhoseAnswerHasNoRoomIsReportedAsDoneWithItsRevision() {
+        memory.answers().gathered(64 << 20);
+        var name = ByteString.copyFrom(new byte[2 * AnswerRoom.SMALL_BYTES_MAX]);
+        var request = LockRequest.newBuilder().setName(name).build();
+        var locks = LocksGrpc.newBlockingStub(channel);
+        var why = assertThrows(StatusRuntimeException.class, () -> locks.lock(request));
+        ErrorDetail detail = Failures.detail(Failures.rpc(why));
+        assertEquals(OperationOutcome.DONE, detail.getOutcome());
+        assertEquals(7, detail.getReceipt().getRevision());
     }
 
     /** A member refuses some calls by their headers, while their requests are still coming. */
