@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -27,6 +28,8 @@ final class AnswerRoom {
     private final AtomicLong gathered = new AtomicLong();
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private volatile long lookedNanos;
+    private Executor soon = _ -> {};
+    private boolean isTickPlanned;
 
     /**
      * @param inBuffers the bytes in the buffers of clients' connections
@@ -37,6 +40,13 @@ final class AnswerRoom {
         this.inBuffers = inBuffers;
         this.clock = clock;
         this.lookedNanos = clock.getAsLong() - LOOK_NANOS_MIN;
+    }
+
+    /** Sets what runs a tick after a short time. There are ticks only while tasks wait. */
+    void tickBy(Executor timer) {
+        synchronized (waiting) {
+            soon = timer;
+        }
     }
 
     /** Adds bytes that were handed to a connection. */
@@ -72,13 +82,22 @@ final class AnswerRoom {
     void whenRoom(Runnable then) {
         synchronized (waiting) {
             waiting.add(then);
+            planTick();
         }
+    }
+
+    private void planTick() {
+        if (isTickPlanned) return;
+        isTickPlanned = true;
+        soon.execute(this::tick);
     }
 
     /** Time has passed. Runs the tasks that have waited longest, as far as there is room. */
     void tick() {
         synchronized (waiting) {
+            isTickPlanned = false;
             if (waiting.isEmpty()) return;
+            planTick();
         }
         for (long left = left(); left > 0; left -= SENDING_BYTES) {
             Runnable next;

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -162,8 +163,7 @@ public final class GrpcServers {
                         .addService(health.getHealthService())
                         .build();
         tracing.serve(clients.getServices());
-        loop.scheduleAtFixedRate(
-                memory.answers()::tick, ROOM_MILLIS, ROOM_MILLIS, TimeUnit.MILLISECONDS);
+        memory.answers().tickBy(this::runSoon);
         for (Connections connections : List.of(clientConnections, peerConnections)) {
             var unread = new UnreadAnswers(connections, memory.answers());
             loop.scheduleAtFixedRate(
@@ -184,6 +184,15 @@ public final class GrpcServers {
         }
         peers = ofPeers.build();
         setServing(false);
+    }
+
+    /** If the loop has ended, the node is stopping, and the task does not matter. */
+    private void runSoon(Runnable task) {
+        try {
+            var _ = loop.schedule(task, ROOM_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException ended) {
+            if (!loop.isShuttingDown()) throw ended;
+        }
     }
 
     private NettyServerBuilder builder(

@@ -53,6 +53,24 @@ class AnswerRoomTest {
     }
 
     @Test
+    void thereIsOneTickAtATimeAndOnlyWhileTasksWait() {
+        List<Runnable> ticks = new ArrayList<>();
+        List<String> ran = new ArrayList<>();
+        room.tickBy(ticks::add);
+        room.gathered(4 * MIB);
+        assertEquals(List.of(), ticks);
+        room.whenRoom(() -> ran.add("first"));
+        room.whenRoom(() -> ran.add("second"));
+        ticks.removeFirst().run();
+        assertEquals(1, ticks.size());
+        room.gathered(-4 * MIB);
+        ticks.removeFirst().run();
+        assertEquals(List.of("first", "second"), ran);
+        ticks.removeFirst().run();
+        assertEquals(List.of(), ticks);
+    }
+
+    @Test
     void thoseWhoWaitedLongestGoOnFirstAndAsManyAsThereIsRoomFor() {
         room.sent(4 * MIB);
         inBuffers = 4 * MIB;
