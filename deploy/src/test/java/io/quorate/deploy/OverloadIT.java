@@ -28,6 +28,8 @@ class OverloadIT {
     /** How long members may take to be done with what was asked of them. */
     private static final Duration REST = Duration.ofSeconds(60);
 
+    private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
+
     @Test
     void membersLiveThroughMoreThanTheyCanTake() {
         long seed = Long.getLong("quorate.overload.seed", new Random().nextLong(1L << 32));
@@ -39,7 +41,12 @@ class OverloadIT {
             try (var leaderless = new Leaderless(pages);
                     var callers = new RandomCalls(cluster.endpoints(), new Random(seed), CLIENTS)) {
                 long ends = System.nanoTime() + TIME.toNanos();
+                long reported = System.nanoTime();
                 while (System.nanoTime() - ends < 0) {
+                    if (System.nanoTime() - reported > REPORT_PERIOD.toNanos()) {
+                        reported = System.nanoTime();
+                        report(callers, leaderless);
+                    }
                     callers.begin(1_000);
                     assertEquals(List.of(), callers.untyped(), replay);
                     for (KvdProcess node : cluster.nodes()) {
@@ -47,7 +54,7 @@ class OverloadIT {
                     }
                 }
                 callers.awaitEnds();
-                System.out.println(callers.tally() + ", without a leader " + leaderless.longest());
+                report(callers, leaderless);
                 assertTrue(callers.done() > 0, "some are done");
                 assertTrue(leaderless.longest().compareTo(LEADERLESS_MAX) < 0, replay);
             }
@@ -56,6 +63,10 @@ class OverloadIT {
             cluster.kvctl(0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
             cluster.kvctl(0, "put", "k", "v");
         }
+    }
+
+    private static void report(RandomCalls callers, Leaderless leaderless) {
+        System.out.println(callers.tally() + ", without a leader " + leaderless.longest());
     }
 
     /** Nothing is left of calls that are over: a member that keeps some ends by refusing all. */
