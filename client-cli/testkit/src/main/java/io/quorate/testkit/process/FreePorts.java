@@ -2,19 +2,27 @@ package io.quorate.testkit.process;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Ports of loopback that nobody listens on. They lie below the range from which the system takes
  * ports for outgoing connections, so that none is taken between the choice and its use.
+ *
+ * <p>The port of a killed node looks free to tests in another process. So each process takes its
+ * ports from blocks of its own. It claims a block by listening on the block's first port.
  */
 public final class FreePorts {
 
     private static final int FIRST = 15_000;
     private static final int END = 32_000;
+    private static final int BLOCK = 100;
 
-    // Another build on this machine likely begins elsewhere.
+    /** The claims of this process, by their ports. They last until the process ends. */
+    private static final Map<Integer, ServerSocket> CLAIMS = new HashMap<>();
+
+    // Another process likely begins elsewhere.
     private static int next = FIRST + (int) (ProcessHandle.current().pid() * 97 % (END - FIRST));
 
     private FreePorts() {}
@@ -24,18 +32,23 @@ public final class FreePorts {
         for (int tried = 0; tried < END - FIRST; tried++) {
             int port = next;
             next = next + 1 < END ? next + 1 : FIRST;
-            if (isFree(port)) return port;
+            if (tryToTake(port)) return port;
         }
         throw new IllegalStateException("no free port from " + FIRST + " to " + END);
     }
 
-    private static boolean isFree(int port) {
-        try (var socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    private static boolean tryToTake(int port) {
+        int block = port - port % BLOCK;
+        try {
+            if (!CLAIMS.containsKey(block)) CLAIMS.put(block, listenOn(block));
+            listenOn(port).close();
             return true;
         } catch (IOException taken) {
             return false;
         }
+    }
+
+    private static ServerSocket listenOn(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }
