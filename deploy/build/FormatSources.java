@@ -6,9 +6,9 @@ import com.google.googlejavaformat.java.JavaFormatterOptions.Style;
 import com.google.googlejavaformat.java.RemoveUnusedImports;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,20 +17,18 @@ import java.util.List;
  */
 final class FormatSources {
 
-    public static void main(String[] args) throws IOException, FormatterException {
+    public static void main(String[] args) throws IOException {
         boolean write = args[0].equals("write");
         Path root = Path.of(args[1]);
         var formatter = new Formatter(JavaFormatterOptions.builder().style(Style.AOSP).build());
-        List<Path> unformatted = new ArrayList<>();
-        for (Path source : sources(root)) {
-            String before = Files.readString(source);
-            String after = format(formatter, source, before);
-            if (before.equals(after)) continue;
-            unformatted.add(root.relativize(source));
-            if (write) Files.writeString(source, after);
-        }
+        List<Path> unformatted =
+                sources(root).parallelStream()
+                        .filter(source -> !read(source).equals(format(formatter, source)))
+                        .toList();
         for (Path source : unformatted) {
-            System.out.println((write ? "formatted " : "not formatted: ") + source);
+            if (write) Files.writeString(source, format(formatter, source));
+            System.out.println(
+                    (write ? "formatted " : "not formatted: ") + root.relativize(source));
         }
         if (!write && !unformatted.isEmpty()) {
             System.out.println("Format them: mvn -q -N process-sources -Dformat=write");
@@ -47,14 +45,20 @@ final class FormatSources {
         }
     }
 
-    private static String format(Formatter formatter, Path source, String text)
-            throws FormatterException {
+    private static String read(Path source) {
         try {
-            String imports = ImportOrderer.reorderImports(text, Style.AOSP);
+            return Files.readString(source);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    private static String format(Formatter formatter, Path source) {
+        try {
+            String imports = ImportOrderer.reorderImports(read(source), Style.AOSP);
             return formatter.formatSource(RemoveUnusedImports.removeUnusedImports(imports));
         } catch (FormatterException unparsable) {
-            System.out.println("cannot parse " + source);
-            throw unparsable;
+            throw new IllegalArgumentException("cannot parse " + source, unparsable);
         }
     }
 }

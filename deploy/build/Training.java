@@ -1,5 +1,8 @@
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.BindException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +27,9 @@ final class Training {
     private static final int POLL_MILLIS = 20;
     private static final int NODES = 3;
 
+    /** Below the ports of outgoing connections, which could take the port of a stopped node. */
+    private static final int FIRST_PORT = 10_000;
+
     /** The commands whose classes are recorded: one of each kind that people wait for. */
     private static final List<List<String>> COMMANDS =
             List.of(
@@ -33,13 +39,16 @@ final class Training {
                     List.of("status"));
 
     /** A machine that runs a build may be busy. */
-    private static final List<String> PATIENCE = List.of("--timeout", "1m");
+    private static final String PATIENCE = "1m";
 
     private final Path home;
     private final Path work;
     private final List<Node> nodes = new ArrayList<>();
     private final Set<String> ofServer = new LinkedHashSet<>();
     private final Set<String> ofClient = new LinkedHashSet<>();
+
+    /** Another build on this machine likely begins elsewhere. */
+    private int nextPort = FIRST_PORT + (int) (ProcessHandle.current().pid() % 400) * 10;
 
     /**
      * @param home the distribution
@@ -58,6 +67,9 @@ final class Training {
         try {
             for (Node node : nodes) node.start();
             for (Node node : nodes) node.awaitReady();
+            for (List<String> command : COMMANDS) kvctl(nodes.getFirst(), command);
+            // One of two nodes is a follower, which redirects the write.
+            kvctl(nodes.getLast(), COMMANDS.getFirst());
             for (Node node : nodes) commands(node);
             for (int i = 0; i < NODES; i++) {
                 nodes.get(i).stop();
@@ -76,17 +88,26 @@ final class Training {
 
     /** Sends the commands to one node. A follower redirects those that only the leader serves. */
     private void commands(Node node) throws IOException, InterruptedException {
-        Path list = work.resolve("one.classlist");
-        for (List<String> command : COMMANDS) {
-            List<String> run = new ArrayList<>();
-            run.add(home.resolve("bin/kvctl").toString());
-            run.addAll(List.of("--endpoints", node.clients()));
-            run.addAll(command);
-            run.addAll(PATIENCE);
-            Assemble.run(run, "KVCTL_JAVA_OPTS", dumpTo(list));
-            add(list, ofClient);
-        }
+        String script =
+                COMMANDS.stream().map(words -> String.join(" ", words)).collect(joining("\n"));
+        String shell = "echo \"$1\" | KVCTL_TIMEOUT=$2 \"$0\" shell --exit-on-failure";
+        String kvctl = home.resolve("bin/kvctl").toString();
+        Assemble.run(
+                List.of("sh", "-c", shell, kvctl, script, PATIENCE),
+                "KVCTL_ENDPOINTS",
+                node.clients());
         fetch(node.http, "/metrics");
+    }
+
+    /** Runs one command in a process of its own, and records its classes. */
+    private void kvctl(Node node, List<String> command) throws IOException, InterruptedException {
+        Path list = work.resolve("one.classlist");
+        List<String> run = new ArrayList<>();
+        run.add(home.resolve("bin/kvctl").toString());
+        run.addAll(List.of("--endpoints", node.clients(), "--timeout", PATIENCE));
+        run.addAll(command);
+        Assemble.run(run, "KVCTL_JAVA_OPTS", dumpTo(list));
+        add(list, ofClient);
     }
 
     /** A node of the cluster, which can be stopped and restarted. */
@@ -199,9 +220,11 @@ final class Training {
         }
     }
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    private int freePort() throws IOException {
+        try (var socket = new ServerSocket(nextPort++, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
+        } catch (BindException taken) {
+            return freePort();
         }
     }
 }
