@@ -61,7 +61,10 @@
 
     <!-- 'check' fails the build on a file that is not formatted; -Dformat=write formats it. -->
     <format>check</format>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC</test.jvm.args>
+    <!-- Most JVMs of the build live too briefly to gain from the optimising compiler, which would take
+         half of their processor time. A long campaign sets -Djit.level=4. -->
+    <jit.level>1</jit.level>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${jit.level}</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -239,6 +242,7 @@
       <id>sim</id>
       <properties>
         <test>SimulationCampaign</test>
+        <jit.level>4</jit.level>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
@@ -286,6 +290,7 @@
             <failOnWarnings>true</failOnWarnings>
             <detectLinks>false</detectLinks>
             <quiet>true</quiet>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
           </configuration>
           <executions>
             <execution>
@@ -330,6 +335,8 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -163,6 +163,7 @@
             <quorate.distribution>${project.build.directory}/quorate</quorate.distribution>
           </systemPropertyVariables>
           <environmentVariables>
+            <KVD_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level}</KVD_JAVA_OPTS>
             <!-- Its container that cleans up after others would have to be pulled. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <!-- The engine is this machine's. Where /.dockerenv is, and the engine was never started
@@ -171,11 +172,26 @@
           </environmentVariables>
         </configuration>
         <executions>
+          <!-- These tests wait for elections and leases much of the time, so two run at once. -->
           <execution>
+            <id>side-by-side</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>alone</excludedGroups>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+            <configuration>
+              <groups>alone</groups>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 /** The folder and the archive that a user gets. */
 @Timeout(60)
+@Alone
 class DistributionIT {
 
     private static final Duration QUICK = Duration.ofMillis(400);

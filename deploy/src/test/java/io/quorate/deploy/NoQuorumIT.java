@@ -20,6 +20,7 @@ import java.util.List;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(90)
+@Alone
 class NoQuorumIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

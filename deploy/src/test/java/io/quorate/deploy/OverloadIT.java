@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
  * hundreds of clients with many calls each. None ends, each refusal is typed, and once all is over
  * nothing is left of it. {@code docs/testing.md} has the command of a longer run.
  */
+@Alone
 class OverloadIT {
 
     private static final Duration TIME =

@@ -2,10 +2,14 @@ package io.quorate.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import org.junit.jupiter.api.Assumptions;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * The distribution of a released version: its own programs and messages, compiled from the
  * repository's history, with the libraries and the runtime of the distribution under test. It is
- * kept under {@code target/released}, so it is built once.
+ * kept under {@code target/released}, so it is built once, by the first process that asks.
  */
 final class Release {
 
@@ -34,24 +38,29 @@ final class Release {
     /** Where the distribution of a commit is, unpacked. */
     static Path home(String commit) {
         Path home = RELEASED.resolve(commit);
-        if (Files.isDirectory(home)) return home;
-        Path sources = sources(commit);
-        Path half = sources.resolve("distribution");
-        try {
-            Tree.copy(Distribution.home(), half);
-            generate(sources.resolve("proto/src/main"));
-            compile(sources, "proto", half, messages(half));
-            compile(sources, "client-cli", half, "kvctl");
-            compile(sources, "server", half, "kvd");
-            Distribution.deleteTree(half.resolve("bin"));
-            Tree.copy(sources.resolve("deploy/bin"), half.resolve("bin"));
-            Files.createDirectories(RELEASED);
-            Files.move(half, home, StandardCopyOption.ATOMIC_MOVE);
+        try (var file =
+                        FileChannel.open(
+                                Files.createDirectories(RELEASED).resolve("lock"), CREATE, WRITE);
+                var _ = file.lock()) {
+            if (!Files.isDirectory(home)) build(commit, home);
+            return home;
         } catch (IOException cannotBuild) {
             throw new UncheckedIOException(cannotBuild);
         }
+    }
+
+    private static void build(String commit, Path home) throws IOException {
+        Path sources = sources(commit);
+        Path half = sources.resolve("distribution");
+        Tree.copy(Distribution.home(), half);
+        generate(sources.resolve("proto/src/main"));
+        compile(sources, "proto", half, messages(half));
+        compile(sources, "client-cli", half, "kvctl");
+        compile(sources, "server", half, "kvd");
+        Distribution.deleteTree(half.resolve("bin"));
+        Tree.copy(sources.resolve("deploy/bin"), half.resolve("bin"));
+        Files.move(half, home, StandardCopyOption.ATOMIC_MOVE);
         Distribution.deleteTree(sources);
-        return home;
     }
 
     private static Path sources(String commit) {
@@ -115,6 +124,7 @@ final class Release {
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
         List<String> javac = new ArrayList<>();
         javac.addAll(List.of(jdk.resolve("javac").toString(), "-proc:none", "-nowarn"));
+        javac.add("-J-XX:TieredStopAtLevel=1");
         javac.addAll(List.of("-parameters", "-cp", lib + "/*", "-d", classes.toString()));
         try (Stream<Path> files = Files.walk(main.resolve("java"))) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(javac::add);

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 
 /** Every command of the page on sessions is done, and prints what the page says that it does. */
 @Timeout(400)
+@Alone
 class SessionTranscriptIT {
 
     private static final Path PAGE = Path.of("../docs/sessions.md");
