@@ -72,7 +72,11 @@ final class RandomCalls implements AutoCloseable {
         this.channels =
                 addresses.stream()
                         .<ManagedChannel>map(
-                                to -> NettyChannelBuilder.forTarget(to).usePlaintext().build())
+                                to ->
+                                        NettyChannelBuilder.forTarget(to)
+                                                .usePlaintext()
+                                                .directExecutor()
+                                                .build())
                         .toList();
     }
 

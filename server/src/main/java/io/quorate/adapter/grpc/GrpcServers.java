@@ -130,7 +130,7 @@ public final class GrpcServers {
         var bounding = new Bounding(memory, failures);
         var meantForHere = new MeantForHere(links.self().clusterId());
         clients =
-                builder(loop, clientListen, clientConnections)
+                builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                         .flowControlWindow(WINDOW_BYTES)
@@ -173,7 +173,7 @@ public final class GrpcServers {
                     TimeUnit.MILLISECONDS);
         }
         NettyServerBuilder ofPeers =
-                builder(loop, peerListen, peerConnections)
+                builder(peerListen, peerConnections, KeepAlive.USUAL)
                         .maxConnectionIdle(PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
@@ -196,8 +196,8 @@ public final class GrpcServers {
     }
 
     private NettyServerBuilder builder(
-            EventLoop loop, InetSocketAddress listen, Connections connections) {
-        return KeepAlive.USUAL
+            InetSocketAddress listen, Connections connections, KeepAlive keepAlive) {
+        return keepAlive
                 .on(NettyServerBuilder.forAddress(listen))
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
