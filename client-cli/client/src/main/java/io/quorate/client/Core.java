@@ -99,7 +99,7 @@ final class Core {
             HostNames hostNames,
             ClientMetrics metrics,
             List<ClientInterceptor> interceptors) {
-        this.interceptors = InterceptorGuard.before(interceptors);
+        this.interceptors = InterceptorGuard.around(interceptors, this::afterThis);
         this.metrics = metrics;
         this.batching = batching;
         this.hostNames = hostNames;
@@ -163,7 +163,7 @@ final class Core {
     /** Runs a task on the event loop, later; never if that has ended by then. */
     void afterwards(long nanos, Runnable task) {
         try {
-            loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            var unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopped) {
             return;
         }
@@ -190,8 +190,13 @@ final class Core {
     boolean admits() {
         if (outstanding == outstandingMax) return false;
         outstanding++;
-        search.used();
+        used();
         return true;
+    }
+
+    /** The client is in use, so it follows members that move. */
+    void used() {
+        search.used();
     }
 
     /** Whether an admitted call has not ended. */
@@ -360,7 +365,7 @@ final class Core {
                 });
         boolean onLoop = loop.inEventLoop();
         if (!onLoop) await(told);
-        group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        var unused = group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         callbackThreads.close();
     }
 

@@ -3,7 +3,6 @@ package io.quorate.client;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * An executor that a user has set. A task that it refuses, or would run on the event loop because
@@ -19,7 +18,7 @@ record GuardedExecutor(EventLoop loop, Executor chosen, Executor other) implemen
                         if (loop.inEventLoop()) other.execute(task);
                         else task.run();
                     });
-        } catch (RejectedExecutionException refused) {
+        } catch (RuntimeException refused) {
             other.execute(task);
         }
     }

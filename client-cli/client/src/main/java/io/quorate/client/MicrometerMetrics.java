@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Counts what a client does in a registry of Micrometer, which is an optional dependency. Only a
@@ -34,6 +35,7 @@ public final class MicrometerMetrics extends ClientMetrics {
     private final Map<Kind, Timer> calls = new ConcurrentHashMap<>();
     private final Counter reconnects;
     private final Counter leasesLost;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Counts in a registry. */
     public MicrometerMetrics(MeterRegistry registry) {
@@ -69,8 +71,12 @@ public final class MicrometerMetrics extends ClientMetrics {
 
     private void ended(MethodDescriptor<?, ?> method, String outcome, long begunNanos) {
         long nanos = System.nanoTime() - begunNanos;
-        calls.computeIfAbsent(new Kind(method, outcome), this::timer)
-                .record(nanos, TimeUnit.NANOSECONDS);
+        try {
+            calls.computeIfAbsent(new Kind(method, outcome), this::timer)
+                    .record(nanos, TimeUnit.NANOSECONDS);
+        } catch (RuntimeException | Error thrown) {
+            if (!hasWarned.getAndSet(true)) Log.warn("The registry could not time a call", thrown);
+        }
     }
 
     private Timer timer(Kind kind) {

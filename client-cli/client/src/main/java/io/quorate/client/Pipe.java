@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.CallKind;
@@ -165,6 +166,11 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
         isElsewhere = hasWritten;
         Link link = core.pipeLink(to, nowNanos);
         link.isReady(nowNanos);
+        // The stream outlasts the call that happens to open it.
+        Context.ROOT.run(() -> open(nowNanos, link));
+    }
+
+    private void open(long nowNanos, Link link) {
         var opened = new Stream(link);
         stream = Optional.of(opened);
         opened.begin(nowNanos);

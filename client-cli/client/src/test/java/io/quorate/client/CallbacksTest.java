@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,5 +214,19 @@ final class CallbacksTest extends ClientCases {
         client.close();
         itsThread.join(20_000);
         assertFalse(itsThread.isAlive());
+    }
+
+    /** The executors of an application server throw this once they are stopped. */
+    @Test
+    void aListenerHearsOfItsWatchAlthoughTheExecutorThrows() throws InterruptedException {
+        Executor stopped =
+                task -> {
+                    throw new IllegalStateException("stopped");
+                };
+        try (var client =
+                KvClient.builder().endpoints(cluster.addresses()).executor(stopped).build()) {
+            var reader = FlowReader.of(client.watchPublisher(WatchQuery.key(KEY)));
+            assertInstanceOf(WatchUpdate.class, reader.requested());
+        }
     }
 }

@@ -49,7 +49,9 @@ final class InterceptorsTest extends ClientCases {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(
                 MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-            seen.add(method.getBareMethodName() + " by " + CALLER.get());
+            String name = method.getBareMethodName();
+            // The client asks for the members whenever it sees fit.
+            if (!name.equals("Status")) seen.add(name + " by " + CALLER.get());
             return next.newCall(method, options);
         }
     }
@@ -70,6 +72,15 @@ final class InterceptorsTest extends ClientCases {
         var cancelled = Context.current().withCancellation();
         cancelled.cancel(null);
         cancelled.call(() -> client.put(KEY, VALUE));
+    }
+
+    @Test
+    void aStreamThatCallsShareBelongsToNoCaller() throws Exception {
+        var builder = KvClient.builder().endpoints(cluster.addresses()).batching(Batching.ALWAYS);
+        try (KvClient client = builder.interceptors(new Noting()).build()) {
+            Context.current().withValue(CALLER, "me").call(() -> client.putAsync(KEY, VALUE));
+            assertEquals("Pipeline by null", seen.take());
+        }
     }
 
     private static final class Throwing implements ClientInterceptor {

@@ -60,7 +60,9 @@ final class MetricsTest extends ClientCases {
     @Test
     void callsOfAPipelineAreTimedToo() {
         try (Pipeline pipeline = counted().pipeline()) {
-            for (int i = 0; i < 100; i++) pipeline.put(KEY, VALUE);
+            for (int i = 0; i < 100; i++) {
+                var _ = pipeline.put(KEY, VALUE);
+            }
         }
         assertEquals(100, calls("kv.put", "ok"));
     }
@@ -108,7 +110,7 @@ final class MetricsTest extends ClientCases {
 
         @Override
         public String call() {
-            var unused = KvClient.Builder.class.getDeclaredMethods();
+            var _ = KvClient.Builder.class.getDeclaredMethods();
             try (var client = KvClient.of(endpoints)) {
                 client.put(KEY, VALUE);
                 return client.get(KEY).kv().orElseThrow().value().text().orElseThrow();
@@ -142,5 +144,12 @@ final class MetricsTest extends ClientCases {
                 throw new UncheckedIOException(unreadable);
             }
         }
+    }
+
+    @Test
+    void aRegistryThatRefusesTheTimerHoldsUpNoCall() throws Exception {
+        registry.counter("quorate.client.calls", "verb", "kv.put", "outcome", "ok");
+        assertEquals(
+                1, counted().putAsync(KEY, VALUE).get(20, TimeUnit.SECONDS).header().revision());
     }
 }
