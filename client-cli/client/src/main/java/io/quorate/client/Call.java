@@ -45,7 +45,6 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
                     Reason.OVERLOADED,
                     "this client already has its maximum of outstanding calls",
                     LeaderHint.NONE);
-    private static final String ABANDONED = "given up by the caller";
 
     private final Core core;
     private final MethodDescriptor<Q, R> method;
@@ -55,6 +54,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
     private ClientCall<Q, R> attempt;
     private Link.StreamWatch watch;
+    private boolean isUpkeep;
     private boolean admitted;
     private boolean leftAtOnce;
     private boolean waits;
@@ -79,6 +79,15 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     /** The call is over. */
     abstract void failed(KvException why);
 
+    /**
+     * Marks a call that the client makes by itself, one at a time for each thing that it keeps. The
+     * limit of outstanding calls neither counts nor refuses it.
+     */
+    final Call<Q, R> asUpkeep() {
+        isUpkeep = true;
+        return this;
+    }
+
     @Override
     public final void begin() {
         core.execute(this);
@@ -88,7 +97,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     public void run() {
         if (core.isClosed()) failed(KvException.of(CLIENT_IS_CLOSED));
         else if (Requests.isTooLarge(request)) failed(Requests.tooLarge(request));
-        else if (!core.admits()) failed(KvException.of(TOO_MANY_CALLS));
+        else if (!isUpkeep && !core.admits()) failed(KvException.of(TOO_MANY_CALLS));
         else start();
     }
 
@@ -132,21 +141,26 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         if (effect instanceof Effect.Send send) {
             send(nowNanos, send.to());
         } else if (effect instanceof Effect.Abandon) {
-            attempt.cancel(ABANDONED, null);
+            abandon();
         } else if (effect instanceof Effect.Wait) {
             core.waiting().add(this);
             waits = true;
         } else if (effect instanceof Effect.WakeWaiting) {
             core.wakeWaiting();
         } else if (effect instanceof Effect.Succeed) {
-            core.callEnded();
+            if (!isUpkeep) core.callEnded();
             succeeded();
         } else if (effect instanceof Effect.Fail fail) {
-            core.callEnded();
+            if (!isUpkeep) core.callEnded();
             failed(KvException.of(fail.failure()));
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
         }
+    }
+
+    /** Gives the attempt up. It still ends with {@link #onClose}. */
+    void abandon() {
+        Link.abandon(attempt);
     }
 
     private void send(long nowNanos, Endpoint to) {

@@ -104,8 +104,7 @@ final class KeptLease {
 
     private CompletableFuture<LeaseResult> renewed(KvClient patient) {
         var request = KeepLeaseRequest.newBuilder().setLease(id).build();
-        return patient.ask(
-                CallKind.WRITE_ONCE, LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
+        return patient.upkeep(LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
     }
 
     private static KvException reason(Throwable failure) {
@@ -192,7 +191,7 @@ final class KeptLease {
     CompletableFuture<Void> release() {
         isReleased = true;
         var request = RevokeLeaseRequest.newBuilder().setLease(id).build();
-        return client.ask(CallKind.WRITE_ONCE, LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
+        return client.upkeep(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
                 .handle(
                         (revoked, failure) -> {
                             client.heldLeases().remove(this);

@@ -149,6 +149,14 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
         return Waiting.begun(future -> calls.unary(kind, method, request, reader, future));
     }
 
+    /** Sends a request that may be repeated, however many calls are outstanding. */
+    <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> upkeep(
+            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        core.execute(core::used);
+        return Waiting.begun(
+                end -> calls.unary(CallKind.WRITE_ONCE, method, request, reader, end).asUpkeep());
+    }
+
     /** The future for the user, in place of the one that the event loop completes. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future) {
         return UserFuture.of(core, future);

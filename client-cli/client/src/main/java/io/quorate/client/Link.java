@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
@@ -103,6 +104,15 @@ final class Link {
             channel.resetConnectBackoff();
         }
         return false;
+    }
+
+    /**
+     * Cancels a call. If its connection is gone, cancelling does nothing, and gRPC ends the call
+     * only after the responses that it still holds. So the listener may get these first.
+     */
+    static void abandon(ClientCall<?, ?> call) {
+        call.cancel("given up by the caller", null);
+        call.request(Integer.MAX_VALUE);
     }
 
     void close() {

@@ -40,14 +40,14 @@ final class MemberSearch implements Completion<MemberStatus> {
     }
 
     private void intervalPassed() {
-        if (core.isClosed() || !isUsed && !core.hasCalls()) {
+        if (core.isClosed() || (!isUsed && !core.hasCalls())) {
             isRunning = false;
             return;
         }
         intervals++;
-        boolean isDue = core.routing().missesMember() || isUsed && intervals >= CALM_INTERVALS;
+        boolean isDue = core.routing().missesMember() || (isUsed && intervals >= CALM_INTERVALS);
         if (isDue) ask();
-        isUsed = false; // its own question does not count as use
+        isUsed = false;
         core.afterwards(INTERVAL_NANOS, this::intervalPassed);
     }
 
@@ -62,6 +62,7 @@ final class MemberSearch implements Completion<MemberStatus> {
                         machine,
                         status -> Wire.status("", status),
                         this)
+                .asUpkeep()
                 .begin();
     }
 

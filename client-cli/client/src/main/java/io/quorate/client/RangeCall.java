@@ -38,6 +38,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     private final Sink sink;
     private ClientCall<RangeRequest, RangeResponse> attempt;
     private RangePage newest;
+    private boolean isAbandoned;
 
     RangeCall(Core core, RangeRequest request, CallMachine machine, Sink sink) {
         super(core, KvGrpc.getRangeMethod(), request, machine);
@@ -48,11 +49,19 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     void begun(ClientCall<RangeRequest, RangeResponse> newAttempt) {
         attempt = newAttempt;
         newest = null;
+        isAbandoned = false;
         sink.begun();
     }
 
     @Override
+    void abandon() {
+        isAbandoned = true;
+        super.abandon();
+    }
+
+    @Override
     public void onMessage(RangeResponse message) {
+        if (isAbandoned) return;
         newest = Wire.page(message);
         boolean isWithCaller = sink.page(newest);
         step(System.nanoTime(), isWithCaller ? PAGE_ARRIVED : PART_ARRIVED);
@@ -61,6 +70,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     /** The caller has taken the page and wants the next. */
     void wantPage(long timeoutNanos) {
+        if (core().isClosed()) return; // which ends the range, and the event loop
         long now = System.nanoTime();
         step(now, new Input.PageWanted(now + timeoutNanos));
         attempt.request(1);

@@ -64,7 +64,10 @@ final class Registration {
                         if (!isOver && !core.isClosed()) keepAfter(tenure.againNanos());
                     }
                 };
-        core.execute(new UnaryCall<>(core, method, request, machine, Registration::result, next));
+        core.used();
+        new UnaryCall<>(core, method, request, machine, Registration::result, next)
+                .asUpkeep()
+                .begin();
     }
 
     private record KeptResult(Header header) implements Answer {}

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.Endpoint;
@@ -124,7 +125,7 @@ final class WatchCall implements TimerWheel.Sleeper {
 
     private void carryOut(long now, WatchEffect<KeyChange> effect) {
         if (effect instanceof WatchEffect.Open<KeyChange> open) {
-            open(now, open.to(), open.from());
+            Context.ROOT.run(() -> open(now, open.to(), open.from()));
         } else if (effect instanceof WatchEffect.Abandon) {
             stream.ifPresent(Stream::abandon);
         } else if (effect instanceof WatchEffect.Deliver<KeyChange> changes) {
@@ -197,7 +198,7 @@ final class WatchCall implements TimerWheel.Sleeper {
         }
 
         void abandon() {
-            call.cancel("given up by the caller", null);
+            Link.abandon(call);
         }
 
         Sent sent() {
