@@ -35,7 +35,7 @@ public final class HeldLease implements AutoCloseable {
      */
     public synchronized CompletableFuture<KvException> lost() {
         // Each future takes memory until the lease ends, and a holder may call this very often.
-        boolean isUnused = lost.filter(last -> !last.isDone() && !last.isAskedFor()).isPresent();
+        boolean isUnused = lost.filter(last -> !last.isDone() && !last.isAwaited()).isPresent();
         if (!isUnused) {
             lost = Optional.of(UserFuture.of(client.core, lease.lost().copy(), taker));
         }

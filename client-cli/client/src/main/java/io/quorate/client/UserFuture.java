@@ -92,6 +92,12 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return isAskedFor || getNumberOfDependents() > 0;
     }
 
+    /** Whether a stage or a thread waits for this future now. */
+    synchronized boolean isAwaited() {
+        if (either.isEmpty()) return getNumberOfDependents() > 0;
+        return getNumberOfDependents() > 1 || either.get().getNumberOfDependents() > 0;
+    }
+
     /** Java calls this for each stage that is added to this future. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {

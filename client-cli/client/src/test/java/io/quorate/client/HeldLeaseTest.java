@@ -2,6 +2,8 @@ package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.core.Reason;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Leases that the client renews by itself. */
 @Timeout(60)
@@ -51,7 +54,11 @@ final class HeldLeaseTest extends ClientCases {
         KvClient client = client();
         KeptLease kept = client.await(() -> KeptLease.granted(client, TTL));
         var lease = new HeldLease(client, kept);
-        for (int i = 0; i < 1_000; i++) assertFalse(lease.lost().isDone());
+        for (int i = 0; i < 100; i++) {
+            assertFalse(lease.lost().isDone());
+            assertNull(lease.lost().getNow(null));
+            assertThrows(TimeoutException.class, () -> lease.lost().get(1, TimeUnit.MICROSECONDS));
+        }
         assertTrue(kept.lost().getNumberOfDependents() < 10);
     }
 
@@ -79,5 +86,16 @@ final class HeldLeaseTest extends ClientCases {
         client().leases().holdAsync(Duration.ofDays(1)).cancel(false);
         awaitRequests(2); // the grant and its end
         while (cluster.leaseCount() > 0) Thread.onSpinWait();
+    }
+
+    @Test
+    void cancellingOneFutureOfTheLossLeavesTheStagesOfOthers() throws Exception {
+        KvClient client = client();
+        HeldLease lease = client.leases().hold(TTL);
+        assertThrows(TimeoutException.class, () -> lease.lost().get(1, TimeUnit.MICROSECONDS));
+        var reason = lease.lost().thenApply(KvException::reason);
+        lease.lost().cancel(false);
+        client.close();
+        assertEquals(Reason.LEASE_NOT_FOUND, reason.get(20, TimeUnit.SECONDS));
     }
 }
