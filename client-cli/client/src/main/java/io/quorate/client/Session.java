@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The operations of one user in order, with session guarantees across all keys and members (Terry
@@ -102,7 +103,7 @@ public final class Session implements Kv {
                 then.succeeded(result);
             }
 
-            /** If the operation was done, later reads must show it, although its answer is lost. */
+            // If the operation was done, later reads must show it, although its answer is lost.
             @Override
             public void failed(KvException why) {
                 why.receipt().ifPresent(made -> floors.updateAndGet(mine -> mine.afterWrite(made)));
@@ -119,26 +120,27 @@ public final class Session implements Kv {
 
     @Override
     public PutResult put(Bytes key, Bytes value, long lease) {
-        return client.await(() -> put(key, value, Life.of(lease)));
+        return client.await(() -> put(key, value, () -> Life.of(lease)));
     }
 
     @Override
     public PutResult put(Bytes key, Bytes value, Duration ttl) {
-        return client.await(() -> put(key, value, Life.of(ttl)));
+        return client.await(() -> put(key, value, () -> Life.of(ttl)));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease) {
-        return client.userFuture(put(key, value, Life.of(lease)));
+        return client.userFuture(put(key, value, () -> Life.of(lease)));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl) {
-        return client.userFuture(put(key, value, Life.of(ttl)));
+        return client.userFuture(put(key, value, () -> Life.of(ttl)));
     }
 
-    private CompletableFuture<PutResult> put(Bytes key, Bytes value, Life life) {
-        return noted(this::wrote, (calls, noting) -> calls.put(key, value, life, noting));
+    /** A time to live that is out of bounds fails the future. */
+    private CompletableFuture<PutResult> put(Bytes key, Bytes value, Supplier<Life> life) {
+        return noted(this::wrote, (calls, noting) -> calls.put(key, value, life.get(), noting));
     }
 
     @Override

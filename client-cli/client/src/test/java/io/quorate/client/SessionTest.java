@@ -224,4 +224,10 @@ final class SessionTest extends ClientCases {
         begun.complete(null);
         assertEquals(TokenTest.token(CLUSTER, 0, 0, 1), token.join());
     }
+
+    @Test
+    void aBadTimeToLiveFailsTheFuture() {
+        assertTrue(
+                client().session().putAsync(KEY, VALUE, Duration.ZERO).isCompletedExceptionally());
+    }
 }
