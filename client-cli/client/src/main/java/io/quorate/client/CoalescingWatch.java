@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class CoalescingWatch implements AutoCloseable {
 
-    /** What is shown now. */
+    /** The current source of updates. */
     private sealed interface Source extends AutoCloseable {
 
         /** The next update from here; empty if another source takes over. */
@@ -88,12 +88,12 @@ public final class CoalescingWatch implements AutoCloseable {
         }
     }
 
-    /** Whether the changes lacking are given up, or it is another cluster, as after a restore. */
+    /** Whether the needed changes are compacted, or another cluster answers, as after a restore. */
     static boolean isStateNew(Reason why) {
         return why == Reason.COMPACTED || why == Reason.WRONG_CLUSTER;
     }
 
-    /** What was answered before must be in it, so no other level will do. */
+    /** The state must include all that the watch has shown, so the read is linearizable. */
     private void beginState() {
         var latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         hasPage = false;
@@ -112,7 +112,7 @@ public final class CoalescingWatch implements AutoCloseable {
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
-    /** Pages that broke off begin anew; if not even the first comes, the time is over. */
+    /** Starts again if the pages break off. Fails if even the first does not come in time. */
     private Optional<CoalescedUpdate> page(RangePages pages) {
         RangePage page;
         try {
@@ -133,7 +133,7 @@ public final class CoalescingWatch implements AutoCloseable {
                         header.node(), header.revision(), page.kvs(), isFirst, page.last()));
     }
 
-    /** One that is closed meanwhile closes what it would go on with. */
+    /** Switches to the next source, and closes it if the watch was closed meanwhile. */
     private void goOnWith(Source next) {
         source.close();
         source = next;

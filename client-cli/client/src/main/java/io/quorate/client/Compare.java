@@ -12,9 +12,9 @@ public record Compare(Keys keys, Test test) {
         EQUAL,
         /** They are not. */
         NOT_EQUAL,
-        /** What is found is less. */
+        /** The found value is less. */
         LESS,
-        /** What is found is greater. */
+        /** The found value is greater. */
         GREATER
     }
 

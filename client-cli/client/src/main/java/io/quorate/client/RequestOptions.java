@@ -101,7 +101,7 @@ public final class RequestOptions {
         return consistency;
     }
 
-    /** What a call says of where its keys are, and nothing else. */
+    /** A context that names only the keyspace. */
     RequestContext place() {
         return RequestContext.newBuilder().setKeyspace(keyspace).build();
     }

@@ -14,10 +14,7 @@ import io.quorate.v1.TxnRequest;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * What a client is asked for, as the protocol's messages. What the server would refuse for its size
- * is refused here.
- */
+/** Builds the protocol's requests, and refuses those that are too large for a server. */
 final class Requests {
 
     private Requests() {}

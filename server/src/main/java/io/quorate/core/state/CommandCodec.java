@@ -6,12 +6,12 @@ import io.quorate.core.InvariantViolation;
 import java.util.OptionalLong;
 
 /**
- * The form of a command in the log: {@code format, kind, flags} and, by kind, what it speaks of;
- * the first three a byte each, numbers as {@link Varints}, keys and values with their length before
- * them. {@code docs/state-machine.md} has the table of kinds.
+ * Encodes commands for the log. A command begins with one byte each for format, kind and flags. Its
+ * fields follow: numbers as {@link Varints}, and keys and values after their length. {@code
+ * docs/state-machine.md} has the table of kinds.
  *
- * <p>What a node does not know it must not skip: decoding anything else is an {@link
- * InvariantViolation}, which halts it.
+ * <p>A node must not skip a command that it does not know. Decoding one throws an {@link
+ * InvariantViolation}, which halts the node.
  */
 public final class CommandCodec {
 
@@ -40,15 +40,15 @@ public final class CommandCodec {
 
     private static final int NO_FLAGS = 0;
 
-    /** Of any command: it is done by {@link Rules#OF_VERSION_2}. */
+    /** A flag of any command: {@link Rules#OF_VERSION_2} apply. */
     static final int BY_RULES_OF_VERSION_2 = 128;
 
     private static final int FLAGS_AT = 2;
 
-    /** Of a compaction: it says how old the past may be, and not its first revision. */
+    /** A flag of a compaction: it names an age instead of a revision. */
     private static final int BY_AGE = 1;
 
-    /** Of a registration: the client's changes are done as they come. */
+    /** A flag of a registration: the client's writes take effect in the order of arrival. */
     private static final int UNORDERED = 1;
 
     /** Of an alteration: which limits it has. */
@@ -121,7 +121,7 @@ public final class CommandCodec {
                 | (limits.valueBytesMax().isPresent() ? VALUE_BYTES_MAX : NO_FLAGS);
     }
 
-    /** Enough for what is frequent; the rest grows. */
+    /** Enough for the frequent commands. The buffer grows for others. */
     private static int expectedBytes(Command command) {
         int numbers = 5 * Varints.BYTES_MAX;
         return switch (command) {
@@ -226,7 +226,7 @@ public final class CommandCodec {
         return flag == NO_FLAGS ? OptionalLong.empty() : OptionalLong.of(reader.varint());
     }
 
-    /** The change of these bytes, with the fence that it is behind. */
+    /** Decodes a change and its fence. */
     static Command.Write decodeWrite(Bytes bytes) {
         if (decode(bytes) instanceof Command.Write write) return write;
         throw new InvariantViolation("a client's command is no change: " + bytes);

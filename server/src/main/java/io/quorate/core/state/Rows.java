@@ -5,30 +5,40 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.LogId;
 
 /**
- * The layout: which row stands for what.
+ * Encodes and decodes the rows of the store.
  *
  * <ul>
- *   <li>{@link Family#LATEST}: {@code keyspace, key} to the live version ({@link VersionRow});
- *   <li>{@link Family#CHANGES}: {@code revision, ordinal} to {@code keyspace, key}, and behind it
- *       the version that the change superseded, if there was one: an undo log;
- *   <li>{@link Family#HISTORY}: {@code keyspace, key, superseding revision} to {@code ordinal}:
- *       which change of that revision holds the version; of some versions only ({@link Past});
- *   <li>{@link Family#META}: {@code 'a'} to the applied LogId and the revision; {@code 'm'} to the
- *       members as the last entry said them, if one did; {@code 'e'} to how often the state was
- *       restored, if it was; {@code 't'} to the time of the log; {@code 'c', client} to what is
- *       known of a client and {@code 'o', client, sequence} to what its change came to ({@link
- *       ClientRows}); {@code 'l', lease} to a lease and {@code 'k', lease, keyspace, key} for each
- *       key that is attached to one ({@link LeaseRows}); {@code 'p'} to the revision before which
- *       the past is given up, if any is, and {@code 'p' 'm'} to which revisions stood at which
- *       times of the log ({@link HistoryFloor}); {@code 'p' 'j'} to the revisions that it never had
- *       ({@link RevisionJumps}); {@code 's', keyspace} to a keyspace and {@code 's'} to the highest
- *       number of one ({@link KeyspaceRows}); {@code 'd'} to the digest ({@link Digested}); {@code
- *       'v'} to the {@link ClusterVersion}, once it was raised; {@code 'f'} to the format of all
- *       this.
+ *   <li>{@link Family#LATEST} maps {@code keyspace, key} to the live version ({@link VersionRow}).
+ *   <li>{@link Family#CHANGES} is an undo log. It maps {@code revision, ordinal} to {@code
+ *       keyspace, key}, followed by the version that the change superseded, if there was one.
+ *   <li>{@link Family#HISTORY} maps {@code keyspace, key, superseding revision} to the {@code
+ *       ordinal} of the change that holds the version. Only some versions have a row ({@link
+ *       Past}).
  * </ul>
  *
- * <p>So a superseded version is stored once, in rows that only ever come at the end; what comes in
- * random order, and costs in memory and compaction by its size, is the index to them.
+ * <p>So each superseded version is stored once, in rows that are only appended. Rows that arrive in
+ * random order cost memory and compaction by their size, and here they are only an index.
+ *
+ * <p>{@link Family#META} has these rows:
+ *
+ * <ul>
+ *   <li>{@code 'a'}: the applied LogId and the revision
+ *   <li>{@code 'm'}: the members, if an entry has named them
+ *   <li>{@code 'e'}: how often the state was restored, if it was
+ *   <li>{@code 't'}: the time of the log
+ *   <li>{@code 'c', client} and {@code 'o', client, sequence}: a registered client, and the outcome
+ *       of its write ({@link ClientRows})
+ *   <li>{@code 'l', lease} and {@code 'k', lease, keyspace, key}: a lease, and each attached key
+ *       ({@link LeaseRows})
+ *   <li>{@code 'p'} and {@code 'p' 'm'}: the revision before which the history is compacted, if it
+ *       is, and the revisions at some times of the log ({@link HistoryFloor})
+ *   <li>{@code 'p' 'j'}: the skipped revisions ({@link RevisionJumps})
+ *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@link
+ *       KeyspaceRows})
+ *   <li>{@code 'd'}: the digest ({@link Digested})
+ *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
+ *   <li>{@code 'f'}: the format of this layout
+ * </ul>
  *
  * <p>A keyspace is one byte, or 0xFF and four. In a key each 0x00 is written 0x00 0xFF, and 0x00
  * 0x01 ends it. So rows sort as (keyspace, key, revision) do, no key's row is a prefix of
@@ -53,13 +63,13 @@ public final class Rows {
     /** The row of {@link Family#META} with the group's members, as the last entry said them. */
     static final Bytes MEMBERS_KEY = Bytes.utf8("m");
 
-    /** The row of {@link Family#META} that says how often the state began another group. */
+    /** The row of {@link Family#META} that counts how often the state was restored. */
     static final Bytes EPOCH_KEY = Bytes.utf8("e");
 
     /** The row of {@link Family#META} with the time of the log, as eight bytes. */
     static final Bytes TIME_KEY = Bytes.utf8("t");
 
-    /** The row of {@link Family#META} with the revision before which the past is given up. */
+    /** The row of {@link Family#META} with the revision before which history is compacted. */
     static final Bytes COMPACTED_KEY = Bytes.utf8("p");
 
     /** The row of {@link Family#META} that says which revision stood at which times of the log. */
@@ -257,7 +267,7 @@ public final class Rows {
         return latest(keyspace, start);
     }
 
-    /** Behind the rows of a range: its end, which is not part of it; empty for the keyspace's. */
+    /** The first row after a range. An empty end means the end of the keyspace. */
     static Bytes end(int keyspace, Bytes endOrEmpty) {
         if (!endOrEmpty.isEmpty()) return latest(keyspace, endOrEmpty);
         byte[] to = new byte[keyspaceBytes(keyspace + 1)];
