@@ -37,6 +37,12 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
     </dependency>
+    <!-- Only clusters of an image need it, and programs bring their own. -->
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Only QuorateExtension needs it, and programs bring their own. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

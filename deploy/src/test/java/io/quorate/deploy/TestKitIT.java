@@ -12,6 +12,8 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.container.Image;
+import io.quorate.deploy.container.WithDocker;
 import io.quorate.testkit.QuorateCluster;
 import io.quorate.testkit.QuorateExtension;
 import io.quorate.testkit.process.Orphans;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.testcontainers.DockerClientFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The test kit for users' programs, with the distribution. */
+/** The test kit for users' programs, with the distribution and with the image. */
 @Timeout(240)
 final class TestKitIT {
 
@@ -142,7 +145,7 @@ final class TestKitIT {
     }
 
     private static boolean isListening(String endpoint) {
-        int port = Integer.parseInt(endpoint.split(":")[1]);
+        int port = Integer.parseInt(endpoint.split(":", -1)[1]);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException refused) {
@@ -157,6 +160,44 @@ final class TestKitIT {
     }
 
     @Nested
+    @WithDocker
+    final class WithTheImage {
+
+        private static final String IMAGE = "quorate.image";
+
+        @AfterAll
+        static void forgetTheImage() {
+            System.clearProperty(IMAGE);
+        }
+
+        @Test
+        void containersKeepTheirDataAndAddressesUntilTheClusterEnds() {
+            System.setProperty(IMAGE, Image.tag());
+            var engine = DockerClientFactory.instance().client();
+            var containers =
+                    engine.listContainersCmd()
+                            .withShowAll(true)
+                            .withAncestorFilter(List.of(Image.tag()));
+            int before = containers.exec().size();
+            try (var cluster = QuorateCluster.ofThree()) {
+                assertEquals(before + 3, containers.exec().size());
+                KvClient client = cluster.client().exactlyOnce();
+                int first = cluster.leader();
+                cluster.pause(first);
+                int second = cluster.leader();
+                long revision = client.put(KEY, Bytes.utf8("hello")).header().revision();
+                cluster.resume(first);
+                cluster.pause(second);
+                cluster.kill(second);
+                cluster.resume(second); // nothing is left to resume
+                cluster.restart(second);
+                assertAllHave("hello", revision, cluster);
+            }
+            assertEquals(before, containers.exec().size());
+        }
+    }
+
+    @Nested
     final class WithAStaticField {
 
         @RegisterExtension
@@ -166,6 +207,9 @@ final class TestKitIT {
 
         @RepeatedTest(2)
         void allTestsShareACluster(QuorateCluster cluster) {
+            try (KvClient client = cluster.client()) {
+                client.get(KEY); // although the test before has closed it
+            }
             SEEN.add(cluster);
             assertEquals(1, SEEN.size());
         }

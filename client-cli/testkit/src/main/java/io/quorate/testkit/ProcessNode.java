@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A {@code kvd} process of a distribution, on free ports of loopback. */
 final class ProcessNode implements Node {
@@ -43,19 +44,17 @@ final class ProcessNode implements Node {
         return "127.0.0.1:" + FreePorts.take();
     }
 
-    /** The long timeouts suit a machine that is busy with tests. */
     private List<String> command(Path distribution, String cluster) {
-        return List.of(
-                distribution.resolve("bin/kvd").toString(),
-                "--id=" + id,
-                "--data-dir=" + directory.path().resolve("data"),
-                "--client-listen=" + clientAddress,
-                "--peer-listen=" + peerAddress,
-                "--http-listen=" + httpAddress,
-                "--initial-cluster=" + cluster,
-                "--journal-segment-size=8MiB",
-                "--election-timeout=1s",
-                "--heartbeat=100ms");
+        List<String> flags =
+                Settings.of(
+                        id,
+                        cluster,
+                        "--data-dir=" + directory.path().resolve("data"),
+                        "--client-listen=" + clientAddress,
+                        "--peer-listen=" + peerAddress,
+                        "--http-listen=" + httpAddress);
+        String kvd = distribution.resolve("bin/kvd").toString();
+        return Stream.concat(Stream.of(kvd), flags.stream()).toList();
     }
 
     @Override

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * of its own and free ports on loopback. The members are numbered from 1.
  *
  * <p>The system property {@code quorate.home}, or else the environment variable {@code
- * QUORATE_HOME}, names the directory of the distribution to run.
+ * QUORATE_HOME}, names the directory of the distribution to run. If {@code quorate.image} or {@code
+ * QUORATE_IMAGE} names an image, Testcontainers runs each member in a container of it instead.
  *
  * <p>Closing the cluster ends the processes and deletes their data. So does the end of the JVM,
  * even if it is killed. A cluster for all tests of a JVM can therefore stay in a static field.
@@ -69,10 +70,10 @@ public final class QuorateCluster implements AutoCloseable {
 
     /**
      * A client of all members, which ends with the cluster. Its calls wait up to 30 seconds, so
-     * that they outlast an election.
+     * that they outlast an election. Closing it does nothing.
      */
     public KvClient client() {
-        return client;
+        return client.with(client.options());
     }
 
     /** The number of the member that leads. Waits for an election if one is under way. */
@@ -104,7 +105,9 @@ public final class QuorateCluster implements AutoCloseable {
 
     /** Kills a member, as {@code kill -9} does. Its data stays. */
     public void kill(int number) {
-        node(number).kill();
+        Node node = node(number);
+        node.kill();
+        paused.remove(node);
     }
 
     /** Freezes a member. Its connections stay open, but it answers nothing. */
@@ -126,10 +129,8 @@ public final class QuorateCluster implements AutoCloseable {
      * all members that run: until they are ready or, if they are no majority, until they answer.
      */
     public void restart(int number) {
-        Node node = node(number);
-        node.kill();
-        paused.remove(node);
-        node.start();
+        kill(number);
+        node(number).start();
         List<Node> running = running();
         Patience.awaitPage(isMajority(running) ? "/readyz" : "/livez", running);
     }

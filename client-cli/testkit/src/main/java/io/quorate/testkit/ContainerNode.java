@@ -1,0 +1,148 @@
+package io.quorate.testkit;
+
+import static java.util.stream.Collectors.joining;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.PortBinding;
+
+import io.quorate.testkit.process.FreePorts;
+
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
+import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
+import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/**
+ * A container of Quorate's image. Only this class needs Testcontainers, which creates and removes
+ * the container. Kills and restarts go to the engine itself, so that the container keeps its
+ * volume.
+ *
+ * <p>The ports on loopback are fixed. Docker would choose others at each start, and a member must
+ * know its client address before it starts.
+ */
+final class ContainerNode implements Node {
+
+    private static final int CLIENT_PORT = 7101;
+    private static final int PEER_PORT = 7201;
+    private static final int HTTP_PORT = 7301;
+
+    private final String id;
+    private final String clientAddress = "127.0.0.1:" + FreePorts.take();
+    private final String httpAddress = "127.0.0.1:" + FreePorts.take();
+    private final DockerClient engine = DockerClientFactory.instance().client();
+    private final GenericContainer<?> container;
+    private final Runnable leaveNetwork;
+
+    private ContainerNode(
+            String id, String cluster, String image, Network network, Runnable leaveNetwork) {
+        this.id = id;
+        this.leaveNetwork = leaveNetwork;
+        List<String> flags = Settings.of(id, cluster, "--advertise-client=" + clientAddress);
+        var ports =
+                List.of(
+                        PortBinding.parse(clientAddress + ":" + CLIENT_PORT),
+                        PortBinding.parse(httpAddress + ":" + HTTP_PORT));
+        container =
+                new GenericContainer<>(image)
+                        .withNetwork(network)
+                        .withNetworkAliases(id)
+                        .withCommand(flags.toArray(String[]::new))
+                        .withCreateContainerCmdModifier(
+                                create -> create.getHostConfig().withPortBindings(ports))
+                        .withStartupCheckStrategy(new NoCheck())
+                        .waitingFor(new WaitAllStrategy());
+    }
+
+    /** The cluster waits for all members together, and shows the log of one that ends. */
+    private static final class NoCheck extends StartupCheckStrategy {
+
+        @Override
+        public StartupStatus checkStartupState(DockerClient engine, String containerId) {
+            return StartupStatus.SUCCESSFUL;
+        }
+    }
+
+    /** The members of a new cluster, on a network that ends with the last one. Nothing runs yet. */
+    static List<Node> cluster(int size, String image) {
+        List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        String cluster =
+                ids.stream().map(id -> id + "=" + id + ":" + PEER_PORT).collect(joining(","));
+        Network network = Network.newNetwork();
+        var members = new AtomicInteger(size);
+        Runnable leave =
+                () -> {
+                    if (members.decrementAndGet() == 0) network.close();
+                };
+        return ids.stream()
+                .<Node>map(id -> new ContainerNode(id, cluster, image, network, leave))
+                .toList();
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public String clientAddress() {
+        return clientAddress;
+    }
+
+    @Override
+    public String httpAddress() {
+        return httpAddress;
+    }
+
+    private boolean exists() {
+        return container.getContainerId() != null;
+    }
+
+    @Override
+    public void start() {
+        if (exists()) engine.startContainerCmd(container.getContainerId()).exec();
+        else container.start();
+    }
+
+    @Override
+    public void kill() {
+        if (!isAlive()) return;
+        signal("KILL");
+        engine.waitContainerCmd(container.getContainerId()).start().awaitStatusCode();
+    }
+
+    /** Docker's own pause may fail while the image's health check starts. */
+    @Override
+    public void pause() {
+        signal("STOP");
+    }
+
+    @Override
+    public void resume() {
+        signal("CONT");
+    }
+
+    private void signal(String name) {
+        engine.killContainerCmd(container.getContainerId()).withSignal(name).exec();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return container.isRunning();
+    }
+
+    @Override
+    public String log() {
+        return exists() ? container.getLogs() : "";
+    }
+
+    @Override
+    public void close() {
+        container.stop();
+        leaveNetwork.run();
+    }
+}

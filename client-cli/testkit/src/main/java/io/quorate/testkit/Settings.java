@@ -1,0 +1,27 @@
+package io.quorate.testkit;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The flags of {@code kvd} that all members have, in a process or in a container. */
+final class Settings {
+
+    private Settings() {}
+
+    /**
+     * The long timeouts suit a machine that is busy with tests.
+     *
+     * @param cluster id=host:port of each member, with commas between them
+     * @param more the flags that depend on where the member runs
+     */
+    static List<String> of(String id, String cluster, String... more) {
+        var shared =
+                Stream.of(
+                        "--id=" + id,
+                        "--initial-cluster=" + cluster,
+                        "--journal-segment-size=8MiB",
+                        "--election-timeout=1s",
+                        "--heartbeat=100ms");
+        return Stream.concat(shared, Stream.of(more)).toList();
+    }
+}
