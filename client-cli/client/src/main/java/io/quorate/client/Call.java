@@ -170,7 +170,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         watch = leftAtOnce ? null : new Link.StreamWatch();
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = core.leadersHeaders(nowNanos);
-        callerContext.run(() -> send(link, options, headers));
+        if (callerContext == Context.current()) send(link, options, headers);
+else callerContext.run(() -> send(link, options, headers));
     }
 
     private void send(Link link, CallOptions options, Metadata headers) {

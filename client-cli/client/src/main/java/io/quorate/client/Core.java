@@ -48,6 +48,7 @@ final class Core {
     private final EventLoop loop;
     private final Transport transport;
     private final HostNames hostNames;
+    private final CallHeaders headers = new CallHeaders();
     private final ClientMetrics metrics;
     private final List<ClientInterceptor> interceptors;
     private final Routing routing;
@@ -218,18 +219,10 @@ final class Core {
         return registrations;
     }
 
-    /** The metadata of a call: the cluster for which it is meant, once that is known. */
-    static Metadata headers(long clusterId) {
-        var headers = new Metadata();
-        if (clusterId != 0) headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
-        return headers;
-    }
-
     /** The headers of a call that asks for the leader, unless members hand it on. */
     Metadata leadersHeaders(long nowNanos) {
-        Metadata headers = headers(routing.clusterId());
-        if (!routing.isHandedOn(nowNanos)) RedirectHeader.addTo(headers);
-        return headers;
+long clusterId = routing.clusterId();
+return routing.isHandedOn(nowNanos) ? CallHeaders.of(clusterId) : headers.direct(clusterId);
     }
 
     TimerWheel wheel() {

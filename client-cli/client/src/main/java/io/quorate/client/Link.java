@@ -2,6 +2,8 @@ package io.quorate.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
@@ -42,6 +44,9 @@ final class Link {
     /** After how much silence a connection with calls on it is probed. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
+    /** Members compress no answers, so a call needs no header that offers compression. */
+    private static final DecompressorRegistry UNCOMPRESSED = DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
+
     private final ManagedChannel channel;
     private long lastResetNanos;
 
@@ -62,7 +67,7 @@ final class Link {
                 builder(HostPort.dialled(endpoint.address()), names)
                         .usePlaintext()
                         .directExecutor()
-                        .disableRetry()
+                        .disableRetry().decompressorRegistry(UNCOMPRESSED)
                         .intercept(interceptors)
                         .eventLoopGroup(loop)
                         .channelType(transport.channelType())

@@ -182,7 +182,7 @@ final class WatchCall implements TimerWheel.Sleeper {
 
         void begin(WatchRequest asked) {
             lane.began();
-            call.start(this, Core.headers(machine.clusterId()));
+            call.start(this, CallHeaders.of(machine.clusterId()));
             ask();
             call.sendMessage(asked);
             call.halfClose();
