@@ -122,7 +122,16 @@ public final class GrpcServers {
                         snapshotBytesPerSecond,
                         System::nanoTime);
         var writes = new Writes(arrivals, failures, calls);
-        var locking = new Locking(arrivals, writes, reads, names, headers, failures, watches);
+        var locking =
+                new Locking(
+                        arrivals,
+                        writes,
+                        reads,
+                        names,
+                        headers,
+                        failures,
+                        watches,
+                        System::nanoTime);
         var pipelines =
                 new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
         var tracing = new CallTracing(calls);

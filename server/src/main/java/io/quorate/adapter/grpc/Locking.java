@@ -13,8 +13,13 @@ import io.quorate.v1.Fence;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 
-/** What locks and elections have in common. */
+/**
+ * What locks and elections have in common.
+ *
+ * @param clock monotonic, in nanoseconds
+ */
 record Locking(
         Arrivals arrivals,
         Writes writes,
@@ -22,10 +27,11 @@ record Locking(
         KeyspaceNames names,
         Headers headers,
         Failures failures,
-        WatchHub hub) {
+        WatchHub hub,
+        LongSupplier clock) {
 
     long nanoTime() {
-        return System.nanoTime();
+        return clock.getAsLong();
     }
 
     NextChange nextChange(

@@ -33,8 +33,10 @@ final class NextChange implements ReadAnswer, WatchSink {
         /** Such a change was made. */
         void changed();
 
-        /** Other changes were made. The wait goes on. */
-        default void othersChanged() {}
+        /**
+         * Other changes were made, up to a revision. The wait goes on, and its time begins anew.
+         */
+        default void othersChanged(long through) {}
 
         /** The wait had to end here. */
         void ended(WatchEnd why);
@@ -114,7 +116,7 @@ final class NextChange implements ReadAnswer, WatchSink {
             cancel();
             waiter.changed();
         } else if (!sending.events().isEmpty()) {
-            waiter.othersChanged();
+            waiter.othersChanged(sending.through());
         } else if (!isOpening) {
             waiter.nothing();
         }

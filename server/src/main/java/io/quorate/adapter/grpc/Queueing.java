@@ -91,6 +91,7 @@ final class Queueing<T> implements NextChange.Waiter {
     private final long waitEndsNanos;
     private long createRevision;
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
+    private Bytes ahead = Bytes.EMPTY;
     private Optional<NextChange> waiting = Optional.empty();
 
     Queueing(Asked asked, StreamObserver<T> responses, Response<T> response, Locking locking) {
@@ -172,17 +173,23 @@ final class Queueing<T> implements NextChange.Waiter {
     private void await(ResponseHeader seen, Bytes before) {
         if (call.isCancelled()) return;
         header = seen;
+        ahead = before;
+        watchAfter(seen.getRevision());
+    }
+
+    /** Watches the place before this one for the time that is left. */
+    private void watchAfter(long revision) {
         long left = waitEndsNanos - locking.nanoTime();
         if (left <= 0) {
-            answer(seen, false);
+            answer(header, false);
             return;
         }
         var interest =
                 new Interest(
-                        KeySpan.ofKey(asked.queue().keyspace(), before),
+                        KeySpan.ofKey(asked.queue().keyspace(), ahead),
                         Interest.Kinds.ALL,
                         Interest.Previous.LEFT_OUT);
-        var next = locking.nextChange(interest, seen.getRevision() + 1, left, this);
+        var next = locking.nextChange(interest, revision + 1, left, this);
         waiting = Optional.of(next);
         next.begin();
     }
@@ -199,8 +206,10 @@ final class Queueing<T> implements NextChange.Waiter {
     }
 
     @Override
-    public void othersChanged() {
-        if (locking.nanoTime() - waitEndsNanos >= 0) nothing();
+    public void othersChanged(long through) {
+        if (asked.waitMs() == 0) return;
+        waiting.ifPresent(NextChange::cancel);
+        watchAfter(through);
     }
 
     @Override

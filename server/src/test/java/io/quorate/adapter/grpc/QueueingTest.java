@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.state.Command;
+import io.quorate.core.state.Keyspaces;
 import io.quorate.v1.Fence;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
@@ -33,7 +35,8 @@ final class QueueingTest {
                             served.names,
                             served.headers,
                             served.failures,
-                            served.watches));
+                            served.watches,
+                            () -> served.nowNanos));
     private Fence held;
 
     @BeforeEach
@@ -98,5 +101,17 @@ final class QueueingTest {
         assertNothingIsOpen();
         unlock(held);
         assertEquals(answer.getFence(), ask(2, 0).answers.getFirst().getFence());
+    }
+
+    @Test
+    void aNewValueOfTheHolderDoesNotProlongTheWait() {
+        FakeCall<LockResponse> second = ask(2, 60_000);
+        served.pass(30_000);
+        served.apply(LockCommands.proclaim(Keyspaces.DEFAULT, held, Bytes.utf8("busy")));
+        served.pass(29_000);
+        assertEquals(List.of(), second.answers);
+        served.pass(1_000);
+        assertEquals(List.of(false), second.answers.stream().map(LockResponse::getHeld).toList());
+        assertNothingIsOpen();
     }
 }

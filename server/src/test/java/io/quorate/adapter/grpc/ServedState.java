@@ -31,7 +31,7 @@ final class ServedState {
     /** How much the clients have not read. */
     long unreadBytes;
 
-    private long nowNanos = TimeUnit.DAYS.toNanos(1);
+    long nowNanos = TimeUnit.DAYS.toNanos(1);
     final AnswerRoom answers = new AnswerRoom(ROOM_BYTES, () -> unreadBytes, () -> nowNanos);
     final ViewReads reads = new ViewReads(names, headers, failures, Runnable::run, answers);
     final Writes writes = new Writes(turns, failures, CallListener.NOBODY);
