@@ -163,14 +163,14 @@ final class KeyspaceNames {
         }
     }
 
-    /** Reads in a known keyspace in the current state. If it was deleted, the asker learns that. */
-    void readIn(int keyspace, Asker asker, InKeyspace then) {
-        linearizable(
-                asker,
+    /** Reads in a known keyspace. If it was deleted, the asker learns that. */
+    void readIn(ReadLevel level, int keyspace, Asker asker, InKeyspace then) {
+        BiConsumer<KeyValueMachine, Standing> ifLive =
                 (state, standing) -> {
                     if (state.keyspaces().isLive(keyspace)) then.serve(state, standing, keyspace);
                     else asker.refused(KeyspaceFailures.deleted());
-                });
+                };
+        arrivals.accept(level.read(answer(asker, ifLive)));
     }
 
     /** Finds a keyspace in a state that is as current as the cluster's. */

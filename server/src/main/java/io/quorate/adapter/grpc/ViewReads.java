@@ -85,21 +85,19 @@ final class ViewReads {
 
     /**
      * Takes a new view in place of a closed one, to continue at the same revision. This ignores the
-     * limit on open views, because a read that has begun should not fail.
+     * limit on open views, because a read that has begun should not fail. It needs no leader,
+     * because this node has applied the revision.
      *
      * @param then called on the loop; it has to {@link #close close} the view
      */
     void again(int keyspace, long revision, Asker asker, Consumer<KeyValueView> then) {
         names.readIn(
+                new ReadLevel.AtRevision(revision),
                 keyspace,
                 asker,
                 (state, _, _) -> {
-                    if (state.compactedRevision() > revision) {
-                        asker.failed(new Failure.Compacted(revision, state.compactedRevision()));
-                    } else {
-                        open.incrementAndGet();
-                        then.accept(state.view());
-                    }
+                    open.incrementAndGet();
+                    then.accept(state.view());
                 });
     }
 
@@ -132,6 +130,7 @@ final class ViewReads {
             BiConsumer<ResponseHeader, T> then) {
         Asker asker = asker(call);
         names.readIn(
+                ReadLevel.LINEARIZABLE,
                 keyspace,
                 asker,
                 (state, standing, _) -> {

@@ -23,6 +23,7 @@ final class PipelineTurns implements Arrivals {
     Optional<Failure> failure = Optional.empty();
     int roomFor = Integer.MAX_VALUE;
     boolean refusesNext;
+    boolean confirmsReads = true;
     private KeyValueMachine state;
     private Optional<WatchHub> watches = Optional.empty();
 
@@ -85,6 +86,9 @@ final class PipelineTurns implements Arrivals {
                 if (answer.mayBeDone()) answer.done(apply(command), standing());
                 else answer.failed(new Failure.OutOfTurn());
             }
+            case Arrival.Read read
+                    when read.level() == Arrival.Level.LINEARIZABLE && !confirmsReads ->
+                    fail(read, new Failure.NotConfirmed());
             case Arrival.Reading read -> read.answer().serve(state, standing());
             case Arrival.OfWatch(var signal) -> watches.orElseThrow().take(signal);
             default -> throw new IllegalStateException(arrival.toString());

@@ -71,6 +71,16 @@ class RangeReadsTest {
         assertEquals(List.of("c", "b", "a"), read(RangeOrder.RANGE_ORDER_DESCENDING));
     }
 
+    @Test
+    void aRangeGoesOnWithoutALeader() {
+        var caller = new Caller();
+        begin(RangeOrder.RANGE_ORDER_ASCENDING, caller);
+        turns.confirmsReads = false;
+        caller.goOn();
+        turns.turn();
+        assertEquals(List.of("a", "b"), caller.keys);
+    }
+
     /** More than may be open at once. */
     @Test
     void aSortedRangeThatHasEndedMakesRoomForAnother() {
