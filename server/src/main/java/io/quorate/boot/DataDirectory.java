@@ -298,8 +298,10 @@ public final class DataDirectory implements AutoCloseable {
                             "belongs to cluster %016x, and this is cluster %016x: --initial-cluster"
                                     + " or --cluster-name is not the same as when kvd created the"
                                     + " directory. For members with new addresses, leave both as"
-                                    + " they were, and add --moved-to",
-                            identity.clusterId(), clusterId));
+                                    + " they were, and add --moved-to. A node that began alone"
+                                    + " without the list needs --initial-cluster"
+                                    + " %s=FIRST-PEER-ADDRESS",
+                            identity.clusterId(), clusterId, node));
         }
         for (String part : List.of(JOURNAL, STORE)) {
             if (Files.isDirectory(path.resolve(part))) continue;

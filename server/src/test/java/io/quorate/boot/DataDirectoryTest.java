@@ -97,6 +97,7 @@ class DataDirectoryTest {
         String why = assertRefused(Reason.ANOTHER_CLUSTER, "belongs to cluster 0000000000001234");
         assertTrue(why.contains("this is cluster fedcba9876543210"), why);
         assertTrue(why.contains("--initial-cluster or --cluster-name"), why);
+        assertTrue(why.contains("--initial-cluster n1=FIRST-PEER-ADDRESS"), why);
     }
 
     @Test

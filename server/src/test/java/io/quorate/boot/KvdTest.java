@@ -80,6 +80,9 @@ class KvdTest {
         String alone = "--moved-to n1=127.0.0.1:7211";
         assertEquals(run("--id n1").clusterId(), run(alone).clusterId());
         assertEquals("127.0.0.1:7211", run(alone).advertisePeer().toString());
+        assertEquals(
+                run("--peer-listen 127.0.0.1:7209").clusterId(),
+                run(alone + " --id n1 --initial-cluster n1=127.0.0.1:7209").clusterId());
         String joined = "--id n4 --join 10.0.0.1:7101 --moved-to n4=127.0.0.1:7211";
         assertEquals("127.0.0.1:7211", run(joined).peerListen().toString());
     }
