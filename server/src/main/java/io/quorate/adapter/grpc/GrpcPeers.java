@@ -10,6 +10,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.ClusterVersion;
+import io.quorate.peer.v1.Hello;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Outbox;
@@ -57,7 +58,6 @@ public final class GrpcPeers implements Outbox {
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
     private final Moves moves;
     private Members members = Members.NONE;
-    private String movedFrom = "";
     private boolean isOpen;
 
     /**
@@ -138,8 +138,7 @@ public final class GrpcPeers implements Outbox {
     /** The log names this node. */
     private void found(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
-        movedFrom = here.address();
-        moves.cameBack(self.node(), movedFrom, self.peerAddress(), members);
+        moves.cameBack(self.node(), here.address(), self.peerAddress());
     }
 
     private void letGo(NodeId stranger) {
@@ -151,12 +150,11 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * A peer has told its peer address. If this node does not know it as a member, because it is
-     * just being added for example, it can only answer at this address.
+     * A peer has told its peer address. This node's log may lack the peer or its move. Then this
+     * node can only answer at this address, and must answer to get the rest of the log.
      */
     void met(NodeId peer, String address) {
-        if (members.find(peer).isPresent() || links.size() >= LINKS_MAX) return;
-        link(peer, address);
+        linkTo(peer, address).ifPresent(link -> link.isToldAt(Address.parse(address)));
     }
 
     /**
@@ -165,9 +163,16 @@ public final class GrpcPeers implements Outbox {
      * @param from the address in its log
      */
     void moved(NodeId peer, String from, String to) {
-        if (!Address.isFit(to) || !links.containsKey(peer)) return;
-        links.get(peer).hasMovedTo(Address.parse(to));
-        moves.cameBack(peer, from, to, members);
+        Optional<PeerLink> link = linkTo(peer, to);
+        if (link.isEmpty()) return;
+        link.get().hasMovedTo(Address.parse(to));
+        moves.cameBack(peer, from, to);
+    }
+
+    /** Finds or makes the link to a peer that has told an address; empty if that is invalid. */
+    private Optional<PeerLink> linkTo(NodeId peer, String address) {
+        if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
+        return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isFit(address));
     }
 
     private void link(NodeId peer, String address) {
@@ -195,11 +200,16 @@ public final class GrpcPeers implements Outbox {
                         to -> channel(loop, to),
                         incarnation -> mayHave(peer, incarnation),
                         loop,
-                        handshake.helloTo(peer).toBuilder().setMovedFrom(movedFrom).build(),
+                        () -> helloTo(peer),
                         directory,
                         belonging);
         links.put(peer, link);
         if (isOpen) link.open();
+    }
+
+    private Hello helloTo(NodeId peer) {
+        String movedFrom = moves.from(self.node()).orElse("");
+        return handshake.helloTo(peer).toBuilder().setMovedFrom(movedFrom).build();
     }
 
     /** Whether the log knows the peer by no other data directory. */

@@ -49,10 +49,14 @@ final class Moves {
         this.arrivals = arrivals;
     }
 
-    /** A member has said where it is. Members that have left are forgotten. */
-    void cameBack(NodeId member, String from, String to, Members members) {
-        moves.keySet().retainAll(members.ids());
+    /** A member has said where it is. */
+    void cameBack(NodeId member, String from, String to) {
         moves.put(member, new Move(from, to));
+    }
+
+    /** The address that a member has left; empty once its new one is committed. */
+    Optional<String> from(NodeId member) {
+        return Optional.ofNullable(moves.get(member)).map(Move::from);
     }
 
     /**
@@ -63,11 +67,25 @@ final class Moves {
     void record(long nowNanos, Members members, BiPredicate<NodeId, String> isThere) {
         if (moves.isEmpty() || nowNanos - recordedNanos < RECORD_NANOS) return;
         recordedNanos = nowNanos;
-        if (arrivals.status().engine().role() != EngineStatus.Role.LEADER) return;
+        EngineStatus engine = arrivals.status().engine();
+        if (engine.commitIndex() >= engine.membersIndex()) forgetDone(members);
+        if (engine.role() != EngineStatus.Role.LEADER) return;
         SortedMap<NodeId, String> missing = missing(members, isThere);
         if (missing.isEmpty()) return;
         var change = new MembershipChange.Readdress(missing);
         arrivals.post(new Arrival.Change(change, new Answer(missing)));
+    }
+
+    /**
+     * Forgets moves that the log has, so that they do not undo a later change back to the old
+     * address, and those of nodes that are no members.
+     */
+    private void forgetDone(Members committed) {
+        moves.keySet().retainAll(committed.ids());
+        for (Member member : committed.members()) {
+            Move move = moves.get(member.id());
+            if (move != null && move.to().equals(member.address())) moves.remove(member.id());
+        }
     }
 
     /** Leaves out an address that another member has, until that one has moved too. */

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * The stream on which this node sends to one peer. It reopens itself when it breaks. Owned by the
@@ -54,7 +55,7 @@ final class PeerLink {
     private final Function<Address, ManagedChannel> dialling;
     private final LongPredicate isItself;
     private final EventLoop loop;
-    private final Hello hello;
+    private final Supplier<Hello> hello;
     private final PeerDirectory directory;
     private final Belonging belonging;
 
@@ -75,6 +76,7 @@ final class PeerLink {
      * @param places where the peer may be; at least one address is known
      * @param dialling makes a channel to an address
      * @param isItself whether the peer may have a data directory of this number
+     * @param hello asked for each connection
      */
     PeerLink(
             NodeId peer,
@@ -82,7 +84,7 @@ final class PeerLink {
             Function<Address, ManagedChannel> dialling,
             LongPredicate isItself,
             EventLoop loop,
-            Hello hello,
+            Supplier<Hello> hello,
             PeerDirectory directory,
             Belonging belonging) {
         this.peer = peer;
@@ -124,10 +126,24 @@ final class PeerLink {
         if (places.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
 
-    /** The peer has come back at this address. */
+    /** The peer has named its address. A connection on which it has answered stays. */
+    void isToldAt(Address address) {
+        if (places.toldAt(address)) streamBeside(address).ifPresent(Stream::endUnlessWelcome);
+    }
+
+    /**
+     * The peer has come back at this address. It repeats that in each hello, and only the first one
+     * ends a connection. Otherwise two peers that answer only at their old addresses would end each
+     * other's connections for ever.
+     */
     void hasMovedTo(Address address) {
         places.movedTo(address);
-        stream.filter(open -> !open.to.equals(address)).ifPresent(open -> open.end("it has moved"));
+        if (places.toldAt(address)) streamBeside(address).ifPresent(old -> old.end("it has moved"));
+    }
+
+    /** The current stream, if it leads to another address. */
+    private Optional<Stream> streamBeside(Address address) {
+        return stream.filter(open -> !open.to.equals(address));
     }
 
     /** Where the peer has answered; empty while it does not. */
@@ -188,7 +204,7 @@ final class PeerLink {
         if (!isCurrent(which)) return;
         boolean isNews = !why.equals(troubles.put(which.to, why));
         if (!isClosed && isNews) LOG.info("link to {} at {} is down: {}", peer, which.to, why);
-        if (!which.isWelcome) places.missed();
+        if (!which.isWelcome && which.to.equals(places.next())) places.missed();
         stream = Optional.empty();
         waiting.clear();
         waitingBytes = 0;
@@ -244,7 +260,7 @@ final class PeerLink {
                 return;
             }
             saidHello = true;
-            requests.onNext(PeerFrame.newBuilder().setHello(hello).build());
+            requests.onNext(PeerFrame.newBuilder().setHello(hello.get()).build());
         }
 
         @Override

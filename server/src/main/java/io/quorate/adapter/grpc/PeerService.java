@@ -125,8 +125,9 @@ final class PeerService extends PeerGrpc.PeerImplBase {
             int clusterVersion = Handshake.clusterVersion(hello);
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
             directory.understands(peer, clusterVersion);
-            peers.met(peer, hello.getPeerAddress());
-            if (!hello.getMovedFrom().isEmpty()) {
+            if (hello.getMovedFrom().isEmpty()) {
+                peers.met(peer, hello.getPeerAddress());
+            } else {
                 peers.moved(peer, hello.getMovedFrom(), hello.getPeerAddress());
             }
             arrivals.post(new Arrival.Met(peer, hello.getIncarnation(), clusterVersion));

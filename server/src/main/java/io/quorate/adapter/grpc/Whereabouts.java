@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a peer may be: at its address in the log, or where it has moved according to itself or to
- * the operator. An address only says where to dial. The handshake proves who answers there. Owned
- * by the loop.
+ * Where a peer may be: at its address in the log, where it has moved, or where its hello says it
+ * is. An address only says where to dial. The handshake proves who answers there. Owned by the
+ * loop.
  */
 final class Whereabouts {
 
@@ -24,6 +24,7 @@ final class Whereabouts {
 
     private Optional<Address> moved = Optional.empty();
     private Optional<Address> logged = Optional.empty();
+    private Optional<Address> told = Optional.empty();
     private int turn;
     private int failures;
 
@@ -41,8 +42,20 @@ final class Whereabouts {
         return true;
     }
 
+    /**
+     * The peer has named this address as its own. Returns whether that is news. A node that listens
+     * on all interfaces may name a loopback address, which is of no use on other machines.
+     */
+    boolean toldAt(Address address) {
+        if (told.equals(Optional.of(address))) return false;
+        if (address.isLoopback() && all().stream().noneMatch(Address::isLoopback)) return false;
+        told = Optional.of(address);
+        turn = all().indexOf(address);
+        return true;
+    }
+
     private List<Address> all() {
-        return Stream.of(moved, logged).flatMap(Optional::stream).distinct().toList();
+        return Stream.of(moved, logged, told).flatMap(Optional::stream).distinct().toList();
     }
 
     /** Whether nobody knows where the peer may be. */
@@ -59,7 +72,7 @@ final class Whereabouts {
     /** How long the peer may take to answer there; empty if it can only be there. */
     Optional<Long> patienceMillis() {
         if (all().size() == 1) return Optional.empty();
-        return Optional.of(PATIENCE_MILLIS << Math.min(failures / 2, DOUBLINGS_MAX));
+        return Optional.of(PATIENCE_MILLIS << Math.min(failures / all().size(), DOUBLINGS_MAX));
     }
 
     /** The peer has answered. */

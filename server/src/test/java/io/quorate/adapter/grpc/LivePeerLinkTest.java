@@ -80,7 +80,7 @@ final class LivePeerLinkTest {
                         to -> GrpcPeers.channel(loop.loop, to),
                         _ -> true,
                         loop.loop,
-                        Hello.getDefaultInstance(),
+                        Hello::getDefaultInstance,
                         new PeerDirectory(),
                         new Belonging(self, new Footing.Sure(), Members.NONE, 0, _ -> {}));
         loop.run(link::open);

@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,7 +57,7 @@ final class MovedPeerTest {
                     to -> GrpcPeers.channel(loop, to),
                     incarnation -> incarnation == ITS_DISK,
                     loop,
-                    Hello.getDefaultInstance(),
+                    Hello::getDefaultInstance,
                     new PeerDirectory(0, new Finding()),
                     new Belonging(new NodeId("n1"), new Footing.Sure(), Members.NONE, 0, _ -> {}));
 
@@ -160,5 +161,34 @@ final class MovedPeerTest {
         onLoop(() -> assertEquals(before, link.foundAt().orElseThrow(), "it may move later"));
         onLoop(() -> link.hasMovedTo(now));
         assertEquals(now, found.take());
+    }
+
+    /** Each new connection brings a hello, so two such peers would cut each other off for ever. */
+    @Test
+    void aPeerThatAnswersOnlyAtItsOldAddressKeepsItsConnectionWhenItRepeatsTheNewOne()
+            throws Exception {
+        Address before = node(ITS_DISK);
+        Address wrong = node(8);
+        places.loggedAt(before);
+        onLoop(() -> link.hasMovedTo(wrong));
+        onLoop(link::open);
+        assertEquals(before, found.take());
+        onLoop(
+                () -> {
+                    link.hasMovedTo(wrong);
+                    assertEquals(Optional.of(before), link.foundAt());
+                });
+    }
+
+    @Test
+    void anAddressThatCutsAnAttemptShortIsTriedNext() throws Exception {
+        Address now = node(ITS_DISK);
+        places.loggedAt(node(8));
+        onLoop(
+                () -> {
+                    link.open();
+                    link.hasMovedTo(now);
+                    assertEquals(now, places.next());
+                });
     }
 }

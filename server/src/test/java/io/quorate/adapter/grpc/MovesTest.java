@@ -30,6 +30,10 @@ final class MovesTest {
     private final List<SortedMap<NodeId, String>> asked = new ArrayList<>();
     private final Moves moves = new Moves(new Asked());
     private Role role = Role.LEADER;
+
+    /** The entry with the members. Only 0 is committed. */
+    private long membersIndex;
+
     private long now = System.nanoTime();
 
     private final class Asked implements Arrivals {
@@ -43,7 +47,14 @@ final class MovesTest {
         public ReplicaStatus status() {
             var engine =
                     new EngineStatus(
-                            role, 1, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
+                            role,
+                            1,
+                            Optional.empty(),
+                            0,
+                            0,
+                            new TreeMap<>(),
+                            Members.NONE,
+                            membersIndex);
             return new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, Underway.NOTHING);
         }
     }
@@ -69,7 +80,7 @@ final class MovesTest {
     @Test
     void theLeaderWritesDownWhereAMemberIsOnceASecondUntilTheLogHasIt() {
         Members before = members("a:1", "b:1");
-        moves.cameBack(n(2), "b:1", "b:2", before);
+        moves.cameBack(n(2), "b:1", "b:2");
         assertEquals(List.of(Map.of(n(2), "b:2")), afterASecond(before));
         moves.record(now + SECOND_NANOS / 2, before, (_, _) -> true);
         assertEquals(1, asked.size());
@@ -79,7 +90,7 @@ final class MovesTest {
 
     @Test
     void whoDoesNotLeadWritesNothing() {
-        moves.cameBack(n(2), "b:1", "b:2", members("a:1", "b:1"));
+        moves.cameBack(n(2), "b:1", "b:2");
         role = Role.FOLLOWER;
         assertEquals(List.of(), afterASecond(members("a:1", "b:1")));
     }
@@ -87,7 +98,7 @@ final class MovesTest {
     @Test
     void anAddressAtWhichNobodyHasFoundTheMemberIsNotWritten() {
         Members before = members("a:1", "b:1");
-        moves.cameBack(n(2), "b:1", "b:2", before);
+        moves.cameBack(n(2), "b:1", "b:2");
         moves.record(now + 2 * SECOND_NANOS, before, (_, _) -> false);
         assertEquals(List.of(), asked);
     }
@@ -95,18 +106,47 @@ final class MovesTest {
     /** Somebody has announced where the member will be next, with 'kvctl member update'. */
     @Test
     void anAddressThatTheLogGotMeanwhileIsNewer() {
-        moves.cameBack(n(2), "b:1", "b:2", members("a:1", "b:1"));
+        moves.cameBack(n(2), "b:1", "b:2");
         assertEquals(List.of(), afterASecond(members("a:1", "b:3")));
     }
 
     @Test
     void anAddressIsTakenOverOnlyFromAMemberThatHasMovedToo() {
         Members before = members("a:1", "b:1", "c:1");
-        moves.cameBack(n(1), "a:1", "b:1", before);
-        moves.cameBack(n(3), "c:1", "a:1", before);
+        moves.cameBack(n(1), "a:1", "b:1");
+        moves.cameBack(n(3), "c:1", "a:1");
         assertEquals(List.of(), afterASecond(before), "n2 is still at b:1");
-        moves.cameBack(n(2), "b:1", "c:1", before);
+        moves.cameBack(n(2), "b:1", "c:1");
         Map<NodeId, String> all = Map.of(n(1), "b:1", n(2), "c:1", n(3), "a:1");
         assertEquals(List.of(all), afterASecond(before));
+    }
+
+    /** Somebody has announced that the member will go back, with 'kvctl member update'. */
+    @Test
+    void aMoveThatWasCommittedIsNotWrittenAgain() {
+        Members before = members("a:1", "b:1");
+        moves.cameBack(n(2), "b:1", "b:2");
+        role = Role.FOLLOWER;
+        afterASecond(members("a:1", "b:2"));
+        role = Role.LEADER;
+        assertEquals(List.of(), afterASecond(before));
+    }
+
+    @Test
+    void aMoveWhoseEntryWasLostIsWrittenAgain() {
+        Members before = members("a:1", "b:1");
+        moves.cameBack(n(2), "b:1", "b:2");
+        membersIndex = 1;
+        afterASecond(members("a:1", "b:2"));
+        membersIndex = 0;
+        assertEquals(List.of(Map.of(n(2), "b:2")), afterASecond(before));
+    }
+
+    @Test
+    void severalMovesAreWrittenAsOneChange() {
+        moves.cameBack(n(2), "b:1", "b:2");
+        moves.cameBack(n(1), "a:1", "a:2");
+        assertEquals(
+                List.of(Map.of(n(1), "a:2", n(2), "b:2")), afterASecond(members("a:1", "b:1")));
     }
 }

@@ -72,7 +72,7 @@ class PeerLinkTest {
                             to -> GrpcPeers.channel(loop, to),
                             _ -> true,
                             loop,
-                            Hello.getDefaultInstance(),
+                            Hello::getDefaultInstance,
                             new PeerDirectory(),
                             belonging);
             String name = loop.submit(() -> Thread.currentThread().getName()).get();

@@ -55,4 +55,16 @@ final class WhereaboutsTest {
         places.found();
         assertEquals(Optional.of(500L), places.patienceMillis());
     }
+
+    @Test
+    void theAddressThatAPeerNamesIsTriedTooUnlessItLeadsToThisMachine() {
+        places.loggedAt(LOGGED);
+        assertFalse(places.toldAt(new Address("127.0.0.1", 7201)));
+        assertEquals(LOGGED, places.next());
+        assertTrue(places.toldAt(MOVED));
+        assertEquals(MOVED, places.next());
+        places.missed();
+        assertFalse(places.toldAt(MOVED), "no news");
+        assertEquals(LOGGED, places.next());
+    }
 }
