@@ -10,16 +10,21 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A store in memory, which can crash and stall: the twin of the one on the disk, for tests and the
- * simulator. Views and what is durable share the rows until the next write.
+ * simulator. Open views and what is durable share the rows until the next write.
  */
 public final class MemoryStore implements Store {
 
     private Map<Family, NavigableMap<Bytes, Bytes>> rows = empty();
     private Map<Family, NavigableMap<Bytes, Bytes>> durable = empty();
     private boolean shared;
+
+    /** The open views of the current rows. Other threads may close them. */
+    private AtomicInteger views = new AtomicInteger();
+
     private boolean stalled;
     private boolean closed;
 
@@ -42,6 +47,12 @@ public final class MemoryStore implements Store {
         again.durable = durable;
         again.shared = true;
         return again;
+    }
+
+    /** Replaces all rows by those of another store. */
+    public void copyFrom(MemoryStore other) {
+        rows = other.rows;
+        unshare();
     }
 
     /** A row is not what was written, in memory and where it is durable. */
@@ -80,7 +91,7 @@ public final class MemoryStore implements Store {
     public boolean write(StoreBatch batch) {
         requireOpen();
         if (stalled) return false;
-        if (shared) unshare();
+        if (shared || views.get() > 0) unshare();
         for (Change change : ((Batch) batch).changes) {
             NavigableMap<Bytes, Bytes> family = rows.get(change.family);
             switch (change.what) {
@@ -97,12 +108,13 @@ public final class MemoryStore implements Store {
         rows.forEach((family, of) -> own.put(family, new TreeMap<>(of)));
         rows = own;
         shared = false;
+        views = new AtomicInteger();
     }
 
     @Override
     public StoreView view() {
         requireOpen();
-        shared = true;
+        views.incrementAndGet();
         return new View(rows);
     }
 
@@ -178,6 +190,7 @@ public final class MemoryStore implements Store {
     private final class View implements StoreView {
 
         private final Map<Family, NavigableMap<Bytes, Bytes>> frozen;
+        private final AtomicInteger open = views;
         private boolean viewClosed;
 
         View(Map<Family, NavigableMap<Bytes, Bytes>> frozen) {
@@ -207,6 +220,7 @@ public final class MemoryStore implements Store {
 
         @Override
         public void close() {
+            if (!viewClosed) open.decrementAndGet();
             viewClosed = true;
         }
     }
