@@ -13,6 +13,8 @@ final class BatchWork {
      */
     private static final int ROW_BYTES = 128;
 
+    private static final int REMOVED_ROW_BYTES = ROW_BYTES / 4;
+
     private long bytes;
 
     void begin() {
@@ -26,7 +28,12 @@ final class BatchWork {
 
     /** Counts removed rows that a scan has passed. */
     void pass(long removed) {
-        bytes += removed * ROW_BYTES / 4;
+        bytes += removed * REMOVED_ROW_BYTES;
+    }
+
+    /** How many removed rows a scan passes at the cost of one row of this size. */
+    static long asRemovedRows(int size) {
+        return ((long) ROW_BYTES + size) / REMOVED_ROW_BYTES;
     }
 
     long bytes() {

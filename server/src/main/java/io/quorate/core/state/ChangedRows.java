@@ -63,9 +63,9 @@ final class ChangedRows {
     /**
      * The live changed rows between two keys, ascending. Do not change anything while you iterate.
      */
-    Iterator<Map.Entry<Bytes, VersionRow>> live(Bytes from, Bytes to) {
+    Iterator<Map.Entry<Bytes, VersionRow>> live(EmptyStretches.Span span) {
         if (!isOrdered) rows.forEach(this::order);
         isOrdered = true;
-        return live.subMap(from, to).entrySet().iterator();
+        return live.subMap(span.from(), span.to()).entrySet().iterator();
     }
 }

@@ -64,7 +64,7 @@ final class Draft {
     private final Pending pending;
     private final Function<Bytes, Optional<VersionRow>> before;
     private final Listener listener;
-    private final EmptyStretches empty;
+    private final LiveRows liveRows;
     private final BatchWork work;
     private final List<Change> changes = new ArrayList<>();
     private final Map<Bytes, VersionRow> dropped = new LinkedHashMap<>();
@@ -82,8 +82,8 @@ final class Draft {
         this.pending = pending;
         this.before = before;
         this.listener = listener;
-        this.empty = empty;
         this.work = pending.work();
+        this.liveRows = new LiveRows(empty, pending.rows(), rows, work);
     }
 
     /** Drops all changes, because another entry begins. */
@@ -91,6 +91,7 @@ final class Draft {
         changes.clear();
         dropped.clear();
         rows.clear();
+        liveRows.begin();
     }
 
     /** The revision of the state with these changes. */
@@ -107,9 +108,7 @@ final class Draft {
 
     /** Visits the live rows of a stretch of LATEST. */
     void scan(StoreView view, Bytes from, Bytes to, Visitor visitor) {
-        try (var stored = new StoredRows<>(view, empty, from, to, work, VersionRow::whole)) {
-            new LiveRows(stored, pending.rows(), rows, from, to, work).visit(visitor);
-        }
+        liveRows.visit(view, new EmptyStretches.Span(from, to), visitor);
     }
 
     /** Puts a value. The caller passes the live row that it supersedes. */

@@ -290,6 +290,7 @@ final class Execution {
     }
 
     private void visit(Keys keys, Draft.Visitor visitor) {
+        if (budget.objection().isPresent()) return;
         if (!keyspaces.isLive(keys.keyspace())) {
             budget.object(new Objection.UnknownKeyspace(keys.keyspace()));
             return;

@@ -1,96 +1,91 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.EmptyStretches.Span;
 
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The live rows of a stretch of LATEST, ascending, with layers of changes above the store. Each row
+ * The live rows of LATEST as one entry sees them, with layers of changes above the store. Each row
  * comes from the last layer that changed it.
  */
 final class LiveRows {
 
-    /** The rows of one layer that no later layer has changed. */
-    private static final class Layer {
-        private final Iterator<Map.Entry<Bytes, VersionRow>> rows;
-        private final Predicate<Bytes> isChangedLater;
-        private final BatchWork work;
-        private Optional<Map.Entry<Bytes, VersionRow>> ahead = Optional.empty();
-
-        Layer(
-                Iterator<Map.Entry<Bytes, VersionRow>> rows,
-                Predicate<Bytes> isChangedLater,
-                BatchWork work) {
-            this.rows = rows;
-            this.isChangedLater = isChangedLater;
-            this.work = work;
-        }
-
-        /** The next row. It is read only when it is needed, because that may take long. */
-        Optional<Map.Entry<Bytes, VersionRow>> ahead() {
-            while (ahead.isEmpty() && rows.hasNext()) {
-                var next = rows.next();
-                work.look(next.getKey().size() + next.getValue().size());
-                if (!isChangedLater.test(next.getKey())) ahead = Optional.of(next);
-            }
-            return ahead;
-        }
-
-        void pass() {
-            ahead = Optional.empty();
-        }
-    }
-
-    private final List<Layer> layers;
+    private final EmptyStretches empty;
+    private final ChangedRows ofBatch;
+    private final ChangedRows ofEntry;
+    private final BatchWork work;
+    private final EmptyStretches passedInStore = new EmptyStretches(Family.LATEST);
+    private final EmptyStretches passedInBatch = new EmptyStretches(Family.LATEST);
+    private Optional<StoredRows<VersionRow>> stored = Optional.empty();
 
     /**
-     * @param stored the rows of the store
+     * @param empty where the store has no rows
      * @param ofBatch the changes of the earlier entries in the batch
      * @param ofEntry the changes of this entry
      */
-    LiveRows(
-            Iterator<Map.Entry<Bytes, VersionRow>> stored,
-            ChangedRows ofBatch,
-            ChangedRows ofEntry,
-            Bytes from,
-            Bytes to,
-            BatchWork work) {
-        layers =
-                List.of(
-                        new Layer(stored, row -> ofBatch.has(row) || ofEntry.has(row), work),
-                        new Layer(ofBatch.live(from, to), ofEntry::has, work),
-                        new Layer(ofEntry.live(from, to), _ -> false, work));
+    LiveRows(EmptyStretches empty, ChangedRows ofBatch, ChangedRows ofEntry, BatchWork work) {
+        this.empty = empty;
+        this.ofBatch = ofBatch;
+        this.ofEntry = ofEntry;
+        this.work = work;
     }
 
-    /** Shows the rows until the visitor stops. */
-    void visit(Draft.Visitor visitor) {
-        boolean goesOn = true;
-        while (goesOn) {
-            Optional<Layer> first = first();
-            if (first.isEmpty()) return;
-            var row = first.get().ahead().orElseThrow();
-            first.get().pass();
-            goesOn = visitor.visit(row.getKey(), row.getValue());
+    /** Begins another entry. A hidden row is sure to stay hidden only within one entry. */
+    void begin() {
+        passedInStore.clear();
+        passedInBatch.clear();
+    }
+
+    /** Shows the rows of a range, ascending, until the visitor stops. */
+    void visit(StoreView view, Span range, Draft.Visitor visitor) {
+        List<ScanLayer> layers = layers(view, range);
+        try {
+            for (var first = first(layers); first.isPresent(); first = first(layers)) {
+                var row = first.get().step();
+                if (row.isPresent() && !visitor.visit(row.get().getKey(), row.get().getValue())) {
+                    layers.forEach(ScanLayer::stop);
+                    return;
+                }
+            }
+        } finally {
+            closeStored();
         }
     }
 
-    /** The layer with the lowest row. No two layers have the same row. */
-    private Optional<Layer> first() {
-        Optional<Layer> first = Optional.empty();
-        for (Layer layer : layers) {
-            if (layer.ahead().isEmpty()) continue;
-            if (first.isEmpty() || key(layer).compareTo(key(first.get())) < 0) {
+    private List<ScanLayer> layers(StoreView view, Span range) {
+        // The entry's own layer still grows, so a scan keeps no notes on it.
+        var forgotten = new EmptyStretches(Family.LATEST);
+        Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
+        return List.of(
+                new ScanLayer(range, ofEntry::live, _ -> false, forgotten, work),
+                new ScanLayer(range, ofBatch::live, ofEntry::has, passedInBatch, work),
+                new ScanLayer(range, span -> open(view, span), isChanged, passedInStore, work));
+    }
+
+    private StoredRows<VersionRow> open(StoreView view, Span span) {
+        closeStored();
+        var rows = new StoredRows<>(view, empty, span.from(), span.to(), work, VersionRow::whole);
+        stored = Optional.of(rows);
+        return rows;
+    }
+
+    private void closeStored() {
+        stored.ifPresent(StoredRows::close);
+        stored = Optional.empty();
+    }
+
+    /** The layer that may have the lowest row. No two layers have the same row. */
+    private static Optional<ScanLayer> first(List<ScanLayer> layers) {
+        Optional<ScanLayer> first = Optional.empty();
+        for (ScanLayer layer : layers) {
+            if (layer.isOver()) continue;
+            if (first.isEmpty() || layer.lowest().compareTo(first.get().lowest()) < 0) {
                 first = Optional.of(layer);
             }
         }
         return first;
-    }
-
-    private static Bytes key(Layer layer) {
-        return layer.ahead().orElseThrow().getKey();
     }
 }
