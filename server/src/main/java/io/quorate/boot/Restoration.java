@@ -11,12 +11,15 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Promise;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.Append;
+import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalNewer;
 import io.quorate.replica.snapshot.ContentHash;
+import io.quorate.replica.snapshot.StateDisk;
 import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.snapshot.Stores;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,18 +102,19 @@ final class Restoration {
 
     private void fill(SavedState saved, long clusterId, Path journal, Path store)
             throws IOException {
-        LogId base = restoreState(saved, clusterId, store);
+        var stores = new RocksStores(store, storeLimits);
+        LogId base = restoreState(saved, clusterId, FileStates.open(store), stores);
         try {
-            beginJournal(journal, base);
+            beginJournal(FileDisk.open(journal), journalLimits, base);
         } catch (JournalDamaged | JournalNewer impossible) {
             throw new IOException("the new journal: " + impossible.getMessage());
         }
     }
 
     /** Restores the state in a new epoch, without the members of the old cluster. */
-    private LogId restoreState(SavedState saved, long clusterId, Path store) throws IOException {
-        try (StateShelf shelf =
-                StateShelf.open(FileStates.open(store), new RocksStores(store, storeLimits))) {
+    static LogId restoreState(SavedState saved, long clusterId, StateDisk disk, Stores stores)
+            throws IOException {
+        try (StateShelf shelf = StateShelf.open(disk, stores)) {
             saved.putOn(shelf);
             var state = new KeyValueMachine(shelf.live());
             if (!state.beginEpoch(clusterId) || !shelf.flush()) {
@@ -124,9 +128,9 @@ final class Restoration {
      * The journal begins with the record that everything up to the state's last entry is in the
      * state.
      */
-    private void beginJournal(Path directory, LogId base)
+    static void beginJournal(Disk disk, JournalLimits limits, LogId base)
             throws IOException, JournalDamaged, JournalNewer {
-        try (Journal journal = Journal.open(FileDisk.open(directory), journalLimits)) {
+        try (Journal journal = Journal.open(disk, limits)) {
             var promise = new Promise(base.term(), Optional.empty());
             journal.write(
                     List.of(

@@ -11,6 +11,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -59,12 +60,16 @@ final class SavedState implements AutoCloseable {
      * @throws NotSound if it is damaged or no snapshot
      */
     static SavedState open(Path file) throws IOException {
-        DataInputStream in;
         try {
-            in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
+            return read(file, Files.newInputStream(file));
         } catch (NoSuchFileException missing) {
             throw new NotSound(file, "the file does not exist");
         }
+    }
+
+    /** Like {@link #open}, for a file that is already open. */
+    static SavedState read(Path file, InputStream content) throws IOException {
+        var in = new DataInputStream(new BufferedInputStream(content));
         try {
             return new SavedState(file, in, manifest(file, in));
         } catch (EOFException cut) {

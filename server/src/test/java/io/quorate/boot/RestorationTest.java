@@ -23,19 +23,14 @@ import io.quorate.core.state.Digest;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.Keyspaces;
 import io.quorate.core.state.Version;
-import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
-import io.quorate.replica.snapshot.SnapshotFile;
 import io.quorate.replica.snapshot.StateShelf;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,38 +71,13 @@ class RestorationTest {
             assertTrue(state.apply(entries).isPresent());
             assertTrue(state.members().isPresent());
             Manifest manifest = shelf.take().orElseThrow();
-            Files.write(file, saved(shelf, manifest));
+            Files.write(file, BackupFiles.saved(shelf, manifest));
         }
     }
 
     private static Entry put(long index, String key, String value) {
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.utf8(value));
         return Entry.command(5, index, CommandCodec.encode(put));
-    }
-
-    /** As {@code kvctl snapshot save} writes it. */
-    private static byte[] saved(StateShelf shelf, Manifest manifest) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        var out = new DataOutputStream(bytes);
-        byte[] encoded = manifest.encode().toArray();
-        out.write("QUORATES".getBytes(StandardCharsets.US_ASCII));
-        out.writeInt(1);
-        out.writeInt(encoded.length);
-        out.write(encoded);
-        out.write(hash(encoded));
-        for (int i = 0; i < manifest.files().size(); i++) {
-            SnapshotFile next = manifest.files().get(i);
-            int length = Math.toIntExact(next.bytes());
-            if (length == 0) continue;
-            out.write(shelf.read(manifest.id(), i, 0, length).orElseThrow().toArray());
-        }
-        return bytes.toByteArray();
-    }
-
-    private static byte[] hash(byte[] content) {
-        var hash = new ContentHash();
-        hash.add(Bytes.wrap(content));
-        return hash.take().toArray();
     }
 
     private KvdConfig config(String dataDir, String... more) {

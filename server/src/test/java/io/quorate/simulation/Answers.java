@@ -24,6 +24,7 @@ final class Answers implements TrueListener {
     private final NumberedChanges numberedChanges;
     private TrueReplies truth;
     private long nowNanos;
+    private int first;
 
     /**
      * @param recording is told what the callers see, for another opinion
@@ -60,9 +61,19 @@ final class Answers implements TrueListener {
         return acknowledged.highest();
     }
 
+    /** The highest revision that was answered before a moment, by the slowest allowed clock. */
+    long highestAnswered(long nanos, long earlierByNanos) {
+        return acknowledged.highestBefore(nanos - (long) (earlierByNanos / slowest));
+    }
+
     /** The number that the next operation will have. */
     long next() {
-        return operations.size();
+        return (long) first + operations.size();
+    }
+
+    /** Numbers operations after those of an earlier run, whose values a backup contains. */
+    void continueAfter(Answers old) {
+        first = Math.toIntExact(old.next());
     }
 
     /** A caller begins an operation. */
@@ -72,7 +83,7 @@ final class Answers implements TrueListener {
             Operation.Wish wish,
             Optional<SimulatedSession> session,
             Optional<Numbered> numbered) {
-        int number = operations.size();
+        long number = next();
         long floor = acknowledged.highest();
         var operation = new Operation(number, caller, wish, session, numbered, now, floor);
         operations.add(operation);
@@ -143,8 +154,8 @@ final class Answers implements TrueListener {
 
     Operation operation(long number) {
         InvariantViolation.require(
-                number >= 0 && number < operations.size(), "%d is nobody's operation", number);
-        return operations.get((int) number);
+                number >= first && number < next(), "%d is nobody's operation", number);
+        return operations.get((int) number - first);
     }
 
     /** The caller was told that it was not done. */
@@ -224,18 +235,19 @@ final class Answers implements TrueListener {
         session.answered(reply);
         switch (reply) {
             case Operation.Reply.Found found ->
-                    found.version().ifPresent(version -> session.shown(writer(version)));
+                    found.version().ifPresent(version -> shown(session, version));
             case Operation.Reply.Unmet unmet ->
-                    unmet.version().ifPresent(version -> session.shown(writer(version)));
+                    unmet.version().ifPresent(version -> shown(session, version));
             case Operation.Reply.FoundAll all ->
-                    all.versions().forEach(each -> session.shown(writer(each.version())));
+                    all.versions().forEach(each -> shown(session, each.version()));
             case Operation.Reply.Done _, Operation.Reply.Each _ -> session.made(operation);
             case Operation.Reply.Deleted _, Operation.Reply.DeletedAll _ -> {}
         }
     }
 
-    private Operation writer(Version version) {
-        return operation(Values.operation(version.value()));
+    private void shown(SimulatedSession session, Version version) {
+        long writer = Values.operation(version.value());
+        if (writer >= first) session.shown(operation(writer));
     }
 
     /** What it was done to is not in the answer: only who has the whole history can tell. */
@@ -321,14 +333,14 @@ final class Answers implements TrueListener {
                 operation,
                 met,
                 allowed);
-        long since = operation.begunNanos - (long) (met / slowest);
+        long known = highestAnswered(operation.begunNanos, met);
         InvariantViolation.require(
-                revision >= acknowledged.highestBefore(since),
+                revision >= known,
                 "%s is answered at revision %d as %d ns stale, and %d was known before",
                 operation,
                 revision,
                 met,
-                acknowledged.highestBefore(since));
+                known);
     }
 
     private void foundAll(Operation operation, Operation.Reply.FoundAll all) {

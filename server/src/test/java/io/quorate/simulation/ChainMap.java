@@ -34,7 +34,7 @@ final class ChainMap {
     }
 
     private static long key(long term, long index) {
-        return (term + 1) << 32 | index;
+        return (term + 1) << 32 | Gap.dense(index);
     }
 
     private static int slot(long[] table, long key) {

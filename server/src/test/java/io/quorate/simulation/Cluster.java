@@ -45,6 +45,11 @@ final class Cluster {
         for (int i = 0; i < world.swarm().clients(); i++) clients.add(client(i));
     }
 
+    /** The name of a host, by its index. */
+    static NodeId id(int host) {
+        return new NodeId("n" + (host + 1));
+    }
+
     /** A client that is told of all nodes that are in use. */
     SimulatedClient client(int number) {
         return new SimulatedClient(number, hosts, pool, world);

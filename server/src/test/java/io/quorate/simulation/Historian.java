@@ -60,7 +60,7 @@ final class Historian {
     private void next() {
         if (isStopped) return;
         SimulatedHost host = cluster.shuffled(random).getFirst();
-        long revision = 1 + random.nextLong(revision() + 2);
+        long revision = world.ledger().gap().anyRevision(random, 1, revision() + 2);
         if (random.nextDouble() < compacting) compact(host, revision);
         else if (revision > 0) read(host, revision);
         begin();

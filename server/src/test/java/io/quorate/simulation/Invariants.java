@@ -199,6 +199,9 @@ final class Invariants {
         if (entry.index() > ledger.committed()) {
             ledger.committed(seen.id.name(), seen.log, seen.commit, entry.index());
         }
+        if (entry.index() > ledger.applied() && entry.payload().equals(Releases.RAISE)) {
+            counts.saw(Situation.VERSION_RAISED);
+        }
         ledger.applied(seen.id.name(), entry, chain);
         order.applies(seen.id, entry.index());
         seen.applied = entry.index();

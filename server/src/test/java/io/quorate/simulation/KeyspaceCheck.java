@@ -76,7 +76,7 @@ record KeyspaceCheck(NodeId node, KeyValueMachine state, TrueState history) {
     void requireRemoved() {
         Map<Integer, TrueKeyspaces.Space> spaces = history.keyspaces().at(state.revision());
         try (KeyValueView view = state.view()) {
-            for (int id = Keyspaces.DEFAULT + 1; id <= history.keyspaces().last(); id++) {
+            for (int id : history.keyspaces().ever()) {
                 InvariantViolation.require(
                         spaces.containsKey(id) || held(view, id).isEmpty(),
                         "%s has rows of keyspace %d, which is gone",

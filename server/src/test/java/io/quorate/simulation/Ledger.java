@@ -1,13 +1,19 @@
 package io.quorate.simulation;
 
+import static io.quorate.simulation.Gap.dense;
+
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.state.Command;
 import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.Digest;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -24,6 +30,8 @@ final class Ledger {
     private long[] compacted = new long[1 << 10];
     private long applied;
     private final TrueState state;
+    private final Map<LogId, Command> commands = new LinkedHashMap<>();
+    private Gap gap = Gap.NONE;
     private final TreeMap<Long, List<Long>> writes = new TreeMap<>();
     private final TreeMap<Long, Digest> digests = new TreeMap<>();
 
@@ -34,6 +42,41 @@ final class Ledger {
      */
     Ledger(TrueListener listener, TrueClients.Listener numbered, TrueLeases.Listener leased) {
         state = new TrueState(listener, numbered, leased);
+    }
+
+    /**
+     * Begins with the history of another cluster, as far as a backup contains it.
+     *
+     * @param savedIndex the last entry of the backup
+     * @param base the index that this entry has after the restore
+     */
+    void restore(Ledger old, long savedIndex, long base) {
+        gap = new Gap(old.revisionAt(savedIndex), base - savedIndex);
+        InvariantViolation.require(
+                gap.width() > 0 && gap.width() % Gap.UNIT == 0,
+                "a restore continues the log at %d, and the backup ends at %d",
+                base,
+                savedIndex);
+        Map<LogId, Command> saved = new LinkedHashMap<>(old.commands);
+        saved.keySet().removeIf(id -> id.index() > savedIndex);
+        state.restore(saved, gap);
+        committed = base;
+        applied = base;
+        chains = new long[old.chains.length];
+        revisions = new long[old.revisions.length];
+        compacted = new long[old.compacted.length];
+        revisions[dense(base)] = state.revision();
+        compacted[dense(base)] = state.compacted();
+    }
+
+    /** The revisions that this history skipped. */
+    Gap gap() {
+        return gap;
+    }
+
+    /** All applied commands, in order. */
+    Map<LogId, Command> commands() {
+        return commands;
     }
 
     /** The last index that any node held committed. */
@@ -48,21 +91,21 @@ final class Ledger {
 
     /** The chain of the committed log at an index. */
     long chainAt(long index) {
-        return chains[(int) index];
+        return chains[dense(index)];
     }
 
     /** The revision that a state has which has applied up to an index. */
     long revisionAt(long index) {
         InvariantViolation.require(
                 index <= applied, "nobody has applied %d, only %d", index, applied);
-        return revisions[(int) index];
+        return revisions[dense(index)];
     }
 
     /** The first revision that can be read of a state which has applied up to an index. */
     long compactedAt(long index) {
         InvariantViolation.require(
                 index <= applied, "nobody has applied %d, only %d", index, applied);
-        return compacted[(int) index];
+        return compacted[dense(index)];
     }
 
     /** The last index that leaders of terms before this one are known to have committed. */
@@ -77,7 +120,7 @@ final class Ledger {
         long known = Math.min(to, committed);
         if (known > from) {
             InvariantViolation.require(
-                    log.chainAt(known) == chains[(int) known],
+                    log.chainAt(known) == chains[dense(known)],
                     "State Machine Safety: %s commits %d, and another entry was committed there"
                             + " or before",
                     name,
@@ -85,8 +128,9 @@ final class Ledger {
         }
         while (committed < to) {
             committed++;
-            if (committed >= chains.length) chains = Arrays.copyOf(chains, 2 * chains.length);
-            chains[(int) committed] = log.chainAt(committed);
+            if (dense(committed) >= chains.length)
+                chains = Arrays.copyOf(chains, 2 * chains.length);
+            chains[dense(committed)] = log.chainAt(committed);
         }
     }
 
@@ -99,14 +143,14 @@ final class Ledger {
     void applied(String name, Entry entry, long chain) {
         long index = entry.index();
         InvariantViolation.require(
-                index <= committed && chains[(int) index] == chain,
+                index <= committed && chains[dense(index)] == chain,
                 "%s applies %s, and something else or nothing is committed there",
                 name,
                 entry.id());
         if (index <= applied) return;
         InvariantViolation.require(
                 index == applied + 1, "%s applies %d after %d", name, index, applied);
-        if (index >= revisions.length) {
+        if (dense(index) >= revisions.length) {
             revisions = Arrays.copyOf(revisions, 2 * revisions.length);
             compacted = Arrays.copyOf(compacted, 2 * compacted.length);
         }
@@ -114,12 +158,14 @@ final class Ledger {
         switch (entry.kind()) {
             case NO_OP, MEMBERSHIP -> {}
             case COMMAND -> {
-                state.apply(entry.id(), CommandCodec.decode(entry.payload()));
+                Command command = CommandCodec.decode(entry.payload());
+                commands.put(entry.id(), command);
+                state.apply(entry.id(), command);
                 if (!state.lastWrites().isEmpty()) writes.put(index, state.lastWrites());
             }
         }
-        revisions[(int) index] = state.revision();
-        compacted[(int) index] = state.compacted();
+        revisions[dense(index)] = state.revision();
+        compacted[dense(index)] = state.compacted();
     }
 
     /** A node has come to an index: its state's digest is that of whoever did before. */

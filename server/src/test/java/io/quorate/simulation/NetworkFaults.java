@@ -65,10 +65,14 @@ final class NetworkFaults {
     }
 
     void isolate(SimulatedHost host) {
+        isolate(host, duration());
+    }
+
+    void isolate(SimulatedHost host, long nanos) {
         if (host.isLeader() && size() > 1) world.saw(Situation.LEADER_ISOLATED);
         List<SimulatedHost> others = new ArrayList<>(cluster.hosts());
         others.remove(host);
-        cut(between(List.of(host), others), duration());
+        cut(between(List.of(host), others), nanos);
     }
 
     void halve() {

@@ -2,14 +2,13 @@ package io.quorate.simulation;
 
 /**
  * A node's monotonic clock: it starts anywhere, runs at a rate of its own, may jump forward and
- * never goes back. It goes on while the machine is suspended, unless it is of the wrong kind.
+ * never goes back. It may stop while its machine is suspended.
  */
 final class NodeClock {
 
     private long global;
     private long local;
     private double rate = 1;
-    private boolean stopsWithTheMachine;
     private boolean isStopped;
 
     NodeClock(long startsAt) {
@@ -39,15 +38,10 @@ final class NodeClock {
         local += byNanos;
     }
 
-    /** It is one that stands still while the machine is suspended, as CLOCK_MONOTONIC does. */
-    void stopWithTheMachine() {
-        stopsWithTheMachine = true;
-    }
-
-    /** The machine is suspended. */
-    void suspended(long globalNanos) {
+    /** Stands still until the machine runs again. */
+    void stop(long globalNanos) {
         settle(globalNanos);
-        isStopped = stopsWithTheMachine;
+        isStopped = true;
     }
 
     /** The machine runs again. */

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import static io.quorate.simulation.Gap.dense;
+
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
@@ -30,12 +32,12 @@ final class NodeLog {
         private long last;
 
         void put(long index, long term, long chain) {
-            while (index >= terms.length) {
+            while (dense(index) >= terms.length) {
                 terms = Arrays.copyOf(terms, 2 * terms.length);
                 chains = Arrays.copyOf(chains, 2 * chains.length);
             }
-            terms[(int) index] = term;
-            chains[(int) index] = chain;
+            terms[dense(index)] = term;
+            chains[dense(index)] = chain;
             last = index;
         }
 
@@ -107,7 +109,7 @@ final class NodeLog {
 
     /** The term of the entry that the membership stands in. */
     long lastConfigurationTerm() {
-        return handed.terms[(int) configurations.getLast().index()];
+        return handed.terms[dense(configurations.getLast().index())];
     }
 
     /** How many memberships stand behind an index. */
@@ -149,13 +151,13 @@ final class NodeLog {
 
     /** The last entry that was handed to the disk. */
     LogId last() {
-        return new LogId(handed.terms[(int) handed.last], handed.last);
+        return new LogId(handed.terms[dense(handed.last)], handed.last);
     }
 
     /** The last entry that a crash would leave. */
     LogId durableLast() {
         if (base.index() > durable.last) return base;
-        return new LogId(durable.terms[(int) durable.last], durable.last);
+        return new LogId(durable.terms[dense(durable.last)], durable.last);
     }
 
     /** How many persists the disk owes an answer for. */
@@ -165,20 +167,20 @@ final class NodeLog {
 
     /** The chain at an index of the log. */
     long chainAt(long index) {
-        return handed.chains[(int) index];
+        return handed.chains[dense(index)];
     }
 
     /** Whether a crash would leave this chain at an index. */
     boolean isDurable(long index, long chain) {
         return index < base.index()
-                || (index == base.index() && handed.chains[(int) index] == chain)
-                || (index <= durable.last && durable.chains[(int) index] == chain);
+                || (index == base.index() && handed.chains[dense(index)] == chain)
+                || (index <= durable.last && durable.chains[dense(index)] == chain);
     }
 
     /** Whether the log, or the state that it begins behind, holds this chain at an index. */
     boolean agrees(long index, long chain) {
         return index < base.index()
-                || (index <= handed.last && handed.chains[(int) index] == chain);
+                || (index <= handed.last && handed.chains[dense(index)] == chain);
     }
 
     /**
@@ -189,7 +191,7 @@ final class NodeLog {
      */
     void installed(LogId at, Members members, long chain) {
         base = at;
-        boolean isHeld = at.index() <= handed.last && handed.chains[(int) at.index()] == chain;
+        boolean isHeld = at.index() <= handed.last && handed.chains[dense(at.index())] == chain;
         known.agreeOn(at.term(), at.index(), chain);
         Members first = members.isEmpty() ? configurations.getFirst().members() : members;
         long last = isHeld ? handed.last : at.index();
@@ -232,7 +234,7 @@ final class NodeLog {
                 name,
                 entry.id(),
                 handed.last);
-        long before = handed.chains[(int) index - 1];
+        long before = handed.chains[dense(index - 1)];
         long chain = ChainMap.chain(before, entry.term(), entry.payload().hashCode());
         long agreed = known.agreeOn(entry.term(), index, chain);
         InvariantViolation.require(
@@ -300,6 +302,7 @@ final class NodeLog {
         pending.clear();
         hole = found.hole();
         recovered(found.promise());
+        known.agreeOn(base.term(), base.index(), baseChain);
         if (base.index() > 0) handed.put(base.index(), base.term(), baseChain);
         handed.last = base.index();
         configurations.clear();
@@ -314,7 +317,8 @@ final class NodeLog {
                 isMending()
                         || handed.last >= kept
                                 && (kept <= base.index()
-                                        || handed.chains[(int) kept] == durable.chains[(int) kept]),
+                                        || handed.chains[dense(kept)]
+                                                == durable.chains[dense(kept)]),
                 "%s had durable entries up to %d, and finds a log up to %d that is another",
                 name,
                 kept,

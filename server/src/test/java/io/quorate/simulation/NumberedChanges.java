@@ -20,6 +20,7 @@ final class NumberedChanges implements TrueClients.Listener {
     private final TrueListener listener;
     private final Counts counts;
     private final TreeMap<Name, Operation> operations = new TreeMap<>();
+    private long firstClient;
 
     /**
      * @param listener learns of what is done as of what nobody numbered
@@ -27,6 +28,11 @@ final class NumberedChanges implements TrueClients.Listener {
     NumberedChanges(TrueListener listener, Counts counts) {
         this.listener = listener;
         this.counts = counts;
+    }
+
+    /** Clients below this id belong to an earlier run. {@link Returner} judges their answers. */
+    void beginAt(long client) {
+        firstClient = client;
     }
 
     void begins(Operation operation, Numbered numbered) {
@@ -61,6 +67,7 @@ final class NumberedChanges implements TrueClients.Listener {
 
     @Override
     public void refused(long client, long sequence, Objection why) {
+        if (client < firstClient) return;
         operation(client, sequence).refusals.add(why);
         if (why instanceof Objection.SequenceSkipped) counts.saw(Situation.SEQUENCE_SKIPPED);
         if (why instanceof Objection.AlreadyAnswered) counts.saw(Situation.LATE_CHANGE_REFUSED);

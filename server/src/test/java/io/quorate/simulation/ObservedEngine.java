@@ -28,7 +28,12 @@ final class ObservedEngine implements Engine {
         Invariants invariants = world.invariants();
         return new ObservedEngine(
                 engine,
-                input -> invariants.input(host.index(), engine, input),
+                input -> {
+                    invariants.input(host.index(), engine, input);
+                    if (input instanceof Input.Propose propose) {
+                        Releases.proposes(engine.bearings(), propose, world);
+                    }
+                },
                 effect -> invariants.effect(host.index(), engine, effect));
     }
 

@@ -19,6 +19,7 @@ import io.quorate.verify.session.Merge;
 import io.quorate.verify.session.SessionGuarantees;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class Recording {
 
     private final Scheduler scheduler;
     private final HistoryRecorder recorder = new HistoryRecorder();
-    private final List<Integer> ids = new ArrayList<>();
+    private final Map<Long, Integer> ids = new TreeMap<>();
     private final List<Merge> merges = new ArrayList<>();
     private final Map<Long, Set<Guarantee>> promises = new TreeMap<>();
     private final Counters counters;
@@ -56,7 +57,8 @@ final class Recording {
 
     /** A caller begins an operation; they are numbered as they begin. */
     void begins(Operation operation) {
-        ids.add(
+        ids.put(
+                operation.number,
                 recorder.invoked(
                         scheduler.nowNanos(),
                         operation.caller,
@@ -76,9 +78,31 @@ final class Recording {
             deletes.add(new Invocation.Delete(key.toString()));
             deleted.add(new Response.Deleted());
         }
+        unasked(deletes, deleted, revision);
+    }
+
+    /** Tells the checkers of the keys that a restored cluster begins with. */
+    void restored(TrueKeys keys) {
+        Map<Long, List<Invocation>> byRevision = new TreeMap<>();
+        for (Bytes key : keys.ever()) {
+            Optional<Version> live = keys.live(key).flatMap(TrueKeys.Entry::version);
+            if (live.isEmpty()) continue;
+            byRevision
+                    .computeIfAbsent(live.get().modRevision(), _ -> new ArrayList<>())
+                    .add(new Invocation.Put(key.toString(), name(live.get().value())));
+        }
+        byRevision.forEach(
+                (revision, puts) ->
+                        unasked(
+                                puts,
+                                Collections.nCopies(puts.size(), new Response.Stored()),
+                                revision));
+    }
+
+    private void unasked(List<Invocation> steps, List<Response> responses, long revision) {
         long now = scheduler.nowNanos();
-        int id = recorder.invoked(now, NOBODY, new Invocation.Transaction(deletes));
-        recorder.completed(now, id, new Outcome.Ok(new Response.Each(deleted), revision));
+        int id = recorder.invoked(now, NOBODY, new Invocation.Transaction(steps));
+        recorder.completed(now, id, new Outcome.Ok(new Response.Each(responses), revision));
     }
 
     /** A session is promised something. */
@@ -150,7 +174,7 @@ final class Recording {
     }
 
     private void ended(Operation operation, Outcome outcome) {
-        recorder.completed(scheduler.nowNanos(), ids.get((int) operation.number), outcome);
+        recorder.completed(scheduler.nowNanos(), ids.get(operation.number), outcome);
     }
 
     /** Demands that what was seen is linearizable, right by its revisions, and as promised. */

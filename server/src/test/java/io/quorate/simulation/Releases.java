@@ -1,8 +1,16 @@
 package io.quorate.simulation;
 
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.Input;
+import io.quorate.core.engine.Proposal;
 import io.quorate.core.state.ClusterVersion;
+import io.quorate.core.state.Command;
+import io.quorate.core.state.CommandCodec;
 
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,14 +22,39 @@ final class Releases {
 
     private static final long UPGRADED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
+    /** The command that ends an upgrade. */
+    static final Bytes RAISE = CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST));
+
     private Releases() {}
 
     /** The highest version that a host understands now. */
     static int understoodBy(int host, World world) {
-        if (world.randomness().of("upgrade").nextBoolean()) return ClusterVersion.NEWEST;
+        boolean isRestored = world.ledger().gap().epoch() > 0;
+        if (isRestored || world.randomness().of("upgrade").nextBoolean())
+            return ClusterVersion.NEWEST;
         SplittableRandom random = world.randomness().of("upgrade", host);
         return world.nowNanos() < random.nextLong(UPGRADED_NANOS_MAX)
                 ? ClusterVersion.FIRST
                 : ClusterVersion.NEWEST;
+    }
+
+    /**
+     * A leader must not raise the version while a member runs the old release. Only first members
+     * count here, because the operator may add an old node just when the version rises.
+     */
+    static void proposes(Bearings node, Input.Propose propose, World world) {
+        if (!node.leads()) return;
+        var versions = new TreeSet<Integer>();
+        for (int host = 0; host < world.swarm().size(); host++) {
+            if (node.members().find(Cluster.id(host)).isPresent())
+                versions.add(understoodBy(host, world));
+        }
+        if (!versions.contains(ClusterVersion.FIRST)) return;
+        if (versions.size() > 1) world.saw(Situation.PROPOSED_AMONG_MIXED_RELEASES);
+        for (Proposal proposal : propose.proposals()) {
+            InvariantViolation.require(
+                    !proposal.command().equals(RAISE),
+                    "a leader raises the version, and a member runs the old release");
+        }
     }
 }

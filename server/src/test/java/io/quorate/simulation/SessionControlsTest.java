@@ -7,7 +7,7 @@ import io.quorate.client.core.Guarantee;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.util.EnumSet;
+import java.util.Optional;
 
 /**
  * The sessions' checker sees what it is there for: where a guarantee is promised and the requests
@@ -23,15 +23,11 @@ final class SessionControlsTest {
     @EnumSource(names = {"READ_YOUR_WRITES", "MONOTONIC_READS", "MONOTONIC_WRITES"})
     void aGuaranteeThatIsSwitchedOffIsSeenViolated(Guarantee guarantee) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            try {
-                Simulation.run(seed, new Counts(), EnumSet.of(guarantee));
-            } catch (SeedFailed seen) {
-                String why = seen.getCause().getMessage();
-                String first = why.lines().findFirst().orElseThrow();
-                System.out.printf("without %s: seed %d: %s%n", guarantee.words(), seed, first);
-                assertTrue(why.contains(guarantee.words() + ": session"), why);
-                return;
-            }
+            Optional<String> seen = Simulation.violation(seed, plan -> plan.without(guarantee));
+            if (seen.isEmpty()) continue;
+            System.out.printf("without %s: %.200s%n", guarantee.words(), seen.get());
+            assertTrue(seen.get().contains(guarantee.words() + ": session"), seen.get());
+            return;
         }
         throw new AssertionError("in " + SEEDS + " seeds nobody misses " + guarantee.words());
     }

@@ -39,7 +39,7 @@ final class Sessions {
         }
         recording.promised(all.size() + 1, promised);
         promised.removeAll(switchedOff);
-        var begun = new SimulatedSession(all.size() + 1, promised);
+        var begun = new SimulatedSession(all.size() + 1, world.ledger().gap().epoch(), promised);
         all.add(begun);
         return begun;
     }

@@ -258,7 +258,6 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
 
     void pause() {
         isPaused = true;
-        clock.suspended(world.nowNanos());
     }
 
     /** The process runs again; what came meanwhile is taken in any order. */

@@ -383,7 +383,6 @@ final class SimulatedProcess
         if (isWitness && !host.storage().wasRotten()) {
             world.ledger().comesTo(host.id().name(), appliedIndex, state.digest());
         }
-        if (state.clusterVersion() > 1) world.saw(Situation.VERSION_RAISED);
         host.burn();
     }
 

@@ -20,10 +20,11 @@ import java.util.Set;
  */
 final class SimulatedSession {
 
-    /** There is one cluster, and it is never restored. */
+    /** A session stays with one cluster. */
     private static final long CLUSTER = 1;
 
     private final int number;
+    private final long epoch;
     private final Set<Guarantee> kept;
     private Floors floors = Floors.NONE;
     private long met;
@@ -34,7 +35,8 @@ final class SimulatedSession {
      * @param number from 1 on
      * @param kept the guarantees that its requests ask for
      */
-    SimulatedSession(int number, Set<Guarantee> kept) {
+    SimulatedSession(int number, long epoch, Set<Guarantee> kept) {
+        this.epoch = epoch;
         this.number = number;
         this.kept = EnumSet.copyOf(kept);
     }
@@ -74,7 +76,7 @@ final class SimulatedSession {
     /** What a read that it begins now asks for. */
     Operation.Level level(long waitNanosMax) {
         long demand = floors.demand(Floors.FIRST_GROUP, kept);
-        return new Operation.Level.InSession(new Floor(floors.epoch(), demand), waitNanosMax);
+        return new Operation.Level.InSession(new Floor(epoch, demand), waitNanosMax);
     }
 
     /** One of its calls was answered. */
@@ -98,12 +100,12 @@ final class SimulatedSession {
     }
 
     private void read(long revision) {
-        floors = floors.afterRead(new Place(CLUSTER, 0, revision));
+        floors = floors.afterRead(new Place(CLUSTER, epoch, revision));
         met = Math.max(met, revision);
     }
 
     private void wrote(long revision) {
-        floors = floors.afterWrite(new Place(CLUSTER, 0, revision));
+        floors = floors.afterWrite(new Place(CLUSTER, epoch, revision));
         met = Math.max(met, revision);
     }
 

@@ -63,6 +63,7 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     private boolean isStopped;
     private boolean isOver;
     private long begunFrom;
+    private boolean hasSeenLostChanges;
 
     /**
      * One of the default keyspace.
@@ -72,7 +73,7 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     SimulatedWatcher(SimulatedClient client, World world, int number, long floor) {
         this(client, world, number, Keyspaces.DEFAULT, world.swarm().keys());
         long made = world.ledger().revisionAt(world.ledger().applied());
-        from = random.nextBoolean() ? 0 : 1 + random.nextLong(made + 1);
+        from = random.nextBoolean() ? 0 : 1 + world.ledger().gap().anyRevision(random, 0, made);
         this.floor = level == Arrival.Level.LINEARIZABLE ? floor : 0;
     }
 
@@ -84,8 +85,7 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     SimulatedWatcher(SimulatedClient client, World world, int number, Keyspace keyspace, int keys) {
         this(client, world, number, keyspace.id(), keys);
         long made = world.ledger().revisionAt(world.ledger().applied());
-        long since = made - keyspace.createdRevision();
-        from = keyspace.createdRevision() + 1 + random.nextLong(since + 1);
+        from = 1 + world.ledger().gap().anyRevision(random, keyspace.createdRevision(), made);
     }
 
     private SimulatedWatcher(
@@ -113,6 +113,13 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
         level = random.nextInt(3) == 0 ? Arrival.Level.EVENTUAL : Arrival.Level.LINEARIZABLE;
         progressNanos = (50 + random.nextInt(800)) * MILLISECOND;
         paceNanos = Randomness.logarithmic(random, 1_000, 20 * MILLISECOND);
+    }
+
+    /** Makes this a watcher of the old cluster, which has shown it all up to a revision. */
+    void hasSeen(long revision) {
+        from = revision + 1;
+        floor = 0;
+        hasSeenLostChanges = world.ledger().gap().contains(revision);
     }
 
     void begin() {
@@ -205,7 +212,10 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
 
     /** What he lacks is given up: he begins anew where the past begins. */
     private void compacted() {
-        long compacted = world.ledger().state().compacted();
+        long restored = hasSeenLostChanges ? world.ledger().gap().end() : 0;
+        long compacted = Math.max(restored, world.ledger().state().compacted());
+        if (hasSeenLostChanges) world.saw(Situation.LOST_WATCH_REFUSED);
+        hasSeenLostChanges = false;
         InvariantViolation.require(
                 machine.next() < compacted,
                 "watcher %d is told that changes from %d on are given up: they are from %d on",
@@ -259,6 +269,17 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     @Override
     public void arrived(WatchAttempt which, Sending sending) {
         if (isOld(which)) return;
+        InvariantViolation.require(
+                !hasSeenLostChanges,
+                "watcher %d goes on after changes that a restore lost",
+                number);
+        Gap gap = world.ledger().gap();
+        if (gap.saved() > 0
+                && machine.next() > 0
+                && machine.next() <= gap.saved() + 1
+                && sending.through() >= gap.end()) {
+            world.saw(Situation.WATCH_CROSSED_A_RESTORE);
+        }
         List<WatchInput.Dated<KeyEvent>> events = new ArrayList<>();
         for (KeyEvent event : sending.events()) {
             events.add(new WatchInput.Dated<>(event.change().revision(), event));

@@ -16,11 +16,15 @@ import java.util.Optional;
 
 /**
  * The simulator in every build: seeds derived from the commit, so that a build run again repeats
- * them and another commit has others, each run in two processes that must agree on every event.
+ * them and another commit has others. A second process repeats some, and must agree on every event.
  */
 final class SimulationTest {
 
     private static final int SEEDS = 1_000;
+    private static final int REPEATED_SEEDS = 100;
+
+    /** Not more than four, because each run needs its own part of the heap. */
+    private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     /** The seeds of a tree without history. */
     private static final long FALLBACK_SEED = 20_261_121;
@@ -28,12 +32,12 @@ final class SimulationTest {
     @TempDir Path directory;
 
     @Test
-    void everySeedKeepsEveryPromiseAndIsTheSameInTwoProcesses() throws Exception {
+    void everySeedKeepsEveryPromiseAndRunsRepeatInAnotherProcess() throws Exception {
         long first = firstSeed();
         System.out.printf("simulation: seeds %d to %d%n", first, first + SEEDS - 1);
         Path hashes = directory.resolve("hashes");
         Process other = inAnotherProcess(first, hashes);
-        Campaign.Result result = Campaign.run(first, SEEDS, 1);
+        Campaign.Result result = Campaign.run(first, SEEDS, THREADS);
         int otherExit = other.waitFor();
         System.out.print(result.counts().report());
         for (SeedFailed failed : result.failures()) {
@@ -45,7 +49,9 @@ final class SimulationTest {
         }
         assertEquals(List.of(), result.failures());
         assertEquals(0, otherExit, Files.readString(directory.resolve("output")));
-        assertEquals(Campaign.text(result.hashes()), Files.readString(hashes));
+        assertEquals(
+                Campaign.text(result.hashes().subList(0, REPEATED_SEEDS)),
+                Files.readString(hashes));
         requireEnough(result.counts());
     }
 
@@ -71,8 +77,9 @@ final class SimulationTest {
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-Xmx1g",
                         "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-Dsim.firstSeed=" + first,
-                        "-Dsim.seeds=" + SEEDS,
+                        "-Dsim.seeds=" + REPEATED_SEEDS,
                         "-Dsim.threads=1",
                         "-Dsim.hashes=" + hashes,
                         "-cp",

@@ -62,6 +62,7 @@ final class Streamer {
         private int sent;
         private int lastPlace = Integer.MAX_VALUE;
         private int lastDone = -1;
+        private long lastDoneSentNanos = -1;
         private int firstUndone = Integer.MAX_VALUE;
 
         Stream(SimulatedHost host, int commands) {
@@ -95,6 +96,7 @@ final class Streamer {
         private final class Place implements WriteAnswer {
 
             private final int place;
+            private final long sentNanos = world.nowNanos();
 
             Place(int place) {
                 this.place = place;
@@ -113,7 +115,17 @@ final class Streamer {
             @Override
             public void done(Outcome outcome, Standing standing) {
                 host.burn();
-                lastDone = Math.max(lastDone, place);
+                InvariantViolation.require(
+                        place > lastDone,
+                        "%s did command %d of a stream after command %d",
+                        host.id(),
+                        place,
+                        lastDone);
+                if (sentNanos == lastDoneSentNanos) {
+                    world.saw(Situation.STREAM_ORDERED_WITHIN_A_TURN);
+                }
+                lastDone = place;
+                lastDoneSentNanos = sentNanos;
                 requireInOrder();
             }
 

@@ -67,6 +67,7 @@ final class TrueKeyspaces {
     private final NavigableMap<Long, Map<Integer, Space>> byRevision = new TreeMap<>();
     private final NavigableMap<Integer, Map<Bytes, Held>> gone = new TreeMap<>();
     private final Map<Integer, List<Change>> changes = new TreeMap<>();
+    private final List<Integer> ever = new ArrayList<>();
     private Map<Integer, Space> now = Map.of();
     private int last = Keyspaces.DEFAULT;
 
@@ -121,9 +122,14 @@ final class TrueKeyspaces {
                                 value.map(SimulatedWatcher::hex)));
     }
 
-    /** The highest number that one was given so far. */
-    int last() {
-        return last;
+    /** All numbers that were given so far. */
+    List<Integer> ever() {
+        return ever;
+    }
+
+    /** Leaves out some numbers. */
+    void skip(int numbers) {
+        last += numbers;
     }
 
     /** Since when a key is there; 0 if it is not. */
@@ -246,7 +252,8 @@ final class TrueKeyspaces {
         String name = create.name();
         boolean isTaken = now.values().stream().anyMatch(space -> space.name().equals(name));
         if (isTaken) return new Outcome.Refused(new Objection.KeyspaceExists(name));
-        return is(revision, new Space(++last, name, revision, create.limits(), Map.of()));
+        ever.add(++last);
+        return is(revision, new Space(last, name, revision, create.limits(), Map.of()));
     }
 
     private static KeyspaceLimits altered(KeyspaceLimits limits, KeyspaceLimits.Alteration by) {

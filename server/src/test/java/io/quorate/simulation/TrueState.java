@@ -17,6 +17,7 @@ import io.quorate.verify.watch.Change;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -26,25 +27,33 @@ import java.util.function.LongFunction;
  */
 final class TrueState {
 
-    private final TrueListener listener;
-    private final TrueClients.Listener numbered;
-    private final TrueLeases.Listener leased;
-    private final TrueClients clients = new TrueClients();
     private final TrueLeases leases = new TrueLeases();
-    private final Commands commands = new Commands();
     private final TrueKeys keys = new TrueKeys();
     private final List<Change> changes = new ArrayList<>();
     private final TruePast past = new TruePast();
     private final TrueFences fences = new TrueFences();
     private final TrueKeyspaces keyspaces = new TrueKeyspaces(leases);
+    private TrueClients clients = new TrueClients();
+    private Commands commands = new Commands();
+    private Audience audience;
     private long revision;
     private long time;
     private List<Long> lastWrites = List.of();
 
     TrueState(TrueListener listener, TrueClients.Listener numbered, TrueLeases.Listener leased) {
-        this.listener = listener;
-        this.numbered = numbered;
-        this.leased = leased;
+        audience = new Audience(listener, numbered, leased);
+    }
+
+    /** Begins with the commands that a backup contains, and does what a restore does. */
+    void restore(Map<LogId, Command> saved, Gap gap) {
+        Audience present = audience;
+        audience = Audience.NOBODY;
+        saved.forEach(this::apply);
+        audience = present;
+        revision = gap.end();
+        clients = new TrueClients();
+        commands = new Commands();
+        keyspaces.skip(Gap.KEYSPACES);
     }
 
     long revision() {
@@ -131,16 +140,17 @@ final class TrueState {
         }
         revision = effect.revision();
         lastWrites = List.copyOf(effect.operations);
-        for (long operation : effect.operations) listener.tookEffect(operation, revision);
+        for (long operation : effect.operations) audience.writes().tookEffect(operation, revision);
     }
 
     private void write(Effect effect, Command.Write write) {
         Command.Change change = CommandParts.change(write);
         Optional<Objection> refusal = refusal(effect, write);
         boolean isWhole = write instanceof Command.Fenced || change instanceof Command.Txn;
-        if (refusal.isPresent()) listener.refused(CommandParts.operation(change), refusal.get());
+        if (refusal.isPresent())
+            audience.writes().refused(CommandParts.operation(change), refusal.get());
         else if (isWhole) {
-            listener.carriedOut(CommandParts.operation(change), effect.change(change));
+            audience.writes().carriedOut(CommandParts.operation(change), effect.change(change));
         } else effect.change(change);
     }
 
@@ -163,16 +173,16 @@ final class TrueState {
         InvariantViolation.require(
                 nanos >= time, "the time of the log is %d, and goes back to %d", time, nanos);
         time = nanos;
-        clients.expire(time, numbered);
+        clients.expire(time, audience.numbered());
         List<Long> ended = due.apply(time);
-        if (!ended.isEmpty()) leased.ended(ended, end(effect, ended));
+        if (!ended.isEmpty()) audience.leased().ended(ended, end(effect, ended));
         keyspaces.removeRows();
     }
 
     private Outcome revoke(Effect effect, long lease) {
         if (!leases.isLive(lease)) return TrueLeases.unknown(lease);
         TrueLeases.Taken taken = end(effect, List.of(lease));
-        leased.revoked(taken);
+        audience.leased().revoked(taken);
         return new Outcome.Deleted(taken.revision(), taken.keys().size() + taken.ofOthers());
     }
 
@@ -181,7 +191,7 @@ final class TrueState {
         int ofOthers = 0;
         int ofGone = 0;
         for (long lease : ended) {
-            if (leases.isOlderThan(effect.id.term(), lease)) leased.outlivedALeader();
+            if (leases.isOlderThan(effect.id.term(), lease)) audience.leased().outlivedALeader();
             for (Keys.One key : leases.end(lease)) {
                 if (key.keyspace() == Keyspaces.DEFAULT) {
                     effect.remove(key.key());
@@ -205,14 +215,15 @@ final class TrueState {
                 Optional<Objection> refusal = refusal(effect, write);
                 clients.did(once);
                 if (refusal.isPresent()) {
-                    listener.refused(CommandParts.operation(change), refusal.get());
+                    audience.writes().refused(CommandParts.operation(change), refusal.get());
                 } else {
-                    numbered.done(once.client(), once.sequence(), effect.change(change));
+                    audience.numbered().done(once.client(), once.sequence(), effect.change(change));
                 }
             }
-            case TrueClients.Verdict.Again _ -> numbered.again(once.client(), once.sequence());
+            case TrueClients.Verdict.Again _ ->
+                    audience.numbered().again(once.client(), once.sequence());
             case TrueClients.Verdict.Refuse(Objection why) ->
-                    numbered.refused(once.client(), once.sequence(), why);
+                    audience.numbered().refused(once.client(), once.sequence(), why);
         }
     }
 
@@ -278,7 +289,7 @@ final class TrueState {
 
         private long lease(Command.Put put, long operation) {
             long lease = leases.grantOfOneKey(id, forATime++, put.ttlNanos(), time);
-            leased.made(lease, operation, put.ttlNanos());
+            audience.leased().made(lease, operation, put.ttlNanos());
             return lease;
         }
 
@@ -356,7 +367,7 @@ final class TrueState {
             Optional<TrueKeys.Entry> live = keys.live(CommandParts.only(compare.keys()));
             boolean holds = CommandParts.holds(compare.test(), live);
             if (holds && live.filter(entry -> entry.term() < id.term()).isPresent()) {
-                listener.heldAfterFailover();
+                audience.writes().heldAfterFailover();
             }
             return holds;
         }

@@ -45,6 +45,13 @@ final class Watchers {
         add(watcher);
     }
 
+    /** A watcher of the old cluster comes back. It has seen all up to a revision. */
+    void comesBack(SimulatedClient client, long revision) {
+        var watcher = new SimulatedWatcher(client, world, watchers.size(), 0);
+        watcher.hasSeen(revision);
+        add(watcher);
+    }
+
     private void add(SimulatedWatcher watcher) {
         watchers.add(watcher);
         watcher.begin();

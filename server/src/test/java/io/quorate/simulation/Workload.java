@@ -101,7 +101,9 @@ final class Workload implements Participant, Caller.Listener {
     }
 
     private Operation.Wish count() {
-        Bytes key = Bytes.utf8("count" + random.nextInt(world.swarm().mix().counters()));
+        // The checkers count from zero, so a restored cluster gets new counters.
+        String name = world.ledger().gap().epoch() == 0 ? "count" : "count anew";
+        Bytes key = Bytes.utf8(name + random.nextInt(world.swarm().mix().counters()));
         Counting begun =
                 random.nextDouble() < writing
                         ? new Increment(answers, caller.number(), key, level(Optional.empty()))

@@ -1,0 +1,37 @@
+package io.quorate.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.stream.LongStream;
+
+/**
+ * Leader leases and bounded staleness need a clock that goes on while its machine is suspended. The
+ * simulator must notice a clock that does not.
+ */
+final class ClockControlsTest {
+
+    private static final long SEEDS = 1_000;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reads under a lease", "serves a bounded read"})
+    void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation) {
+        long seed =
+                LongStream.rangeClosed(1, SEEDS)
+                        .filter(each -> Plan.of(each).swarm().clocks().areGood())
+                        .filter(
+                                each ->
+                                        run(each, Suspensions.Kind.CLOCKS_STOP_UNEXCUSED)
+                                                .contains(violation))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("no node ever " + violation));
+        System.out.printf("with clocks that stop: seed %d %s%n", seed, violation);
+        assertEquals("", run(seed, Suspensions.Kind.CLOCKS_GO_ON));
+    }
+
+    private static String run(long seed, Suspensions.Kind kind) {
+        return Simulation.violation(seed, plan -> plan.with(kind)).orElse("");
+    }
+}

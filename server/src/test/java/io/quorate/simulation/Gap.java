@@ -1,0 +1,51 @@
+package io.quorate.simulation;
+
+import java.util.SplittableRandom;
+
+/**
+ * The revisions that a restore skipped. Log indexes jump equally far.
+ *
+ * @param saved the last revision of the backup
+ * @param width how far the numbers jump
+ */
+record Gap(long saved, long width) {
+
+    /** Of a cluster that was not restored. */
+    static final Gap NONE = new Gap(0, 0);
+
+    /** Each jump is a multiple of this, see docs/snapshots.md. No run counts so far by itself. */
+    static final long UNIT = 100_000_000_000L;
+
+    /** How far the numbers of keyspaces jump. */
+    static final int KEYSPACES = 1_000_000;
+
+    /** What an index or a revision would be without the jump. It can index an array. */
+    static int dense(long number) {
+        return Math.toIntExact(number % UNIT);
+    }
+
+    /** The inverse of {@link #dense}, for revisions. */
+    long revision(long dense) {
+        return dense <= saved ? dense : dense + width;
+    }
+
+    /** The revision at which the restored cluster begins. */
+    long end() {
+        return saved + width;
+    }
+
+    /** Whether only the old cluster can have given this revision. */
+    boolean contains(long revision) {
+        return revision > saved && revision < end();
+    }
+
+    /** How often the state was restored. A seed restores at most once. */
+    long epoch() {
+        return width == 0 ? 0 : 1;
+    }
+
+    /** Draws a revision of this history between two others, both inclusive. */
+    long anyRevision(SplittableRandom random, long from, long to) {
+        return revision(dense(from) + random.nextLong(dense(to) - dense(from) + 1L));
+    }
+}
