@@ -66,6 +66,12 @@ final class Bounding implements ServerInterceptor {
         private boolean isRefused;
         private boolean isClosed;
 
+        /**
+         * The answer of a unary call waits here for the call's end. gRPC would keep it in a buffer
+         * until then, and never free the buffer if the client cancels first.
+         */
+        private Optional<A> onlyAnswer = Optional.empty();
+
         Bounded(ServerCall<Q, A> call, Metered metered) {
             super(call);
             this.metered = metered;
@@ -103,14 +109,12 @@ final class Bounding implements ServerInterceptor {
         @Override
         public void sendMessage(A answer) {
             if (isRefused) return;
-            boolean isOne = getMethodDescriptor().getType().serverSendsOneMessage();
-            if (isOne && isLarge(answer) && !memory.answers().hasRoom()) {
-                end(
-                        receipt(answer)
-                                .map(Bounding::notTold)
-                                .orElseGet(() -> failures.of(TOO_MANY_ANSWERS)));
-            } else {
+            if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
                 super.sendMessage(answer);
+            } else if (isLarge(answer) && !memory.answers().hasRoom()) {
+                end(receipt(answer).map(Bounding::notTold).orElseGet(() -> failures.of(TOO_MANY_ANSWERS)));
+            } else {
+                onlyAnswer = Optional.of(answer);
             }
         }
 
@@ -123,6 +127,8 @@ final class Bounding implements ServerInterceptor {
             metered.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;
+            onlyAnswer.ifPresent(super::sendMessage);
+            onlyAnswer = Optional.empty();
             super.close(status, trailers);
         }
     }

@@ -39,6 +39,13 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     private final ScheduledFuture<?> patience;
     private boolean isRequestDue;
     private boolean isAnswerDue;
+    private boolean isCancelled;
+
+    /**
+     * The request of a unary call waits here until the client has ended its side. gRPC would keep it
+     * in a buffer until then, and never free the buffer if the call is cancelled or refused first.
+     */
+    private Optional<Q> onlyRequest = Optional.empty();
 
     /** Whether the leader may still get messages. */
     private boolean isOpen = true;
@@ -83,7 +90,10 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
 
     private void cancel(String why) {
         isOpen = false;
+        isCancelled = true;
         leader.cancel(why, null);
+        // If the connection has ended, cancelling does nothing, and unread answers keep their buffers.
+        leader.request(Integer.MAX_VALUE);
     }
 
     /**
@@ -99,7 +109,9 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     @Override
     public void onMessage(Q request) {
         if (!isOpen) return;
-        leader.sendMessage(request);
+        if (!isUnary()) leader.sendMessage(request);
+        else if (onlyRequest.isEmpty()) onlyRequest = Optional.of(request);
+        else cancel("the client has sent a second request");
         isRequestDue = true;
         askClient();
     }
@@ -114,7 +126,9 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     public void onHalfClose() {
         if (!isOpen) return;
         isOpen = false;
-        leader.halfClose();
+        onlyRequest.ifPresent(leader::sendMessage);
+ onlyRequest = Optional.empty();
+ leader.halfClose();
     }
 
     @Override
@@ -178,6 +192,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
 
         @Override
         public void onMessage(A answer) {
+            if (isCancelled) return;
             client.sendMessage(answer);
             isAnswerDue = true;
             askLeader();

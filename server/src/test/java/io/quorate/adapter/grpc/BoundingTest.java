@@ -146,6 +146,19 @@ final class BoundingTest {
         assertEquals(7, detail.getReceipt().getRevision());
     }
 
+    /** gRPC never frees the buffer of a unary answer unless the call is closed after it. */
+    @Test
+    void aUnaryAnswerLeavesOnlyWithTheEndOfItsCall() {
+        var call = new ClosedOnce();
+        new Bounding(memory, new Failures(new PeerDirectory())).interceptCall(call, NONE, (bounded, _) -> {
+            bounded.sendMessage(PutResponse.getDefaultInstance());
+            assertEquals(0, call.sent);
+            bounded.close(Status.OK, NONE);
+            return new ServerCall.Listener<>() {};
+        });
+        assertEquals(1, call.sent);
+    }
+
     /** A member refuses some calls by their headers, while their requests are still coming. */
     @Test
     void aCallThatWasRefusedAlreadyIsNotRefusedAgain() throws Exception {
@@ -167,9 +180,10 @@ final class BoundingTest {
         return new ServerCall.Listener<>() {};
     }
 
-    private static final class ClosedOnce extends ServerCall<PutRequest, PutResponse> {
+    static final class ClosedOnce extends ServerCall<PutRequest, PutResponse> {
 
         final List<Status.Code> ends = new ArrayList<>();
+int sent;
 
         @Override
         public void close(Status status, Metadata trailers) {
@@ -193,7 +207,7 @@ final class BoundingTest {
         public void sendHeaders(Metadata headers) {}
 
         @Override
-        public void sendMessage(PutResponse answer) {}
+        public void sendMessage(PutResponse answer) { sent++; }
     }
 
     private StreamObserver<KeepLeaseRequest> open() {
