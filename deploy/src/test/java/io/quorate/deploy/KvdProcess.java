@@ -20,11 +20,17 @@ import java.util.regex.Pattern;
  */
 public final class KvdProcess implements AutoCloseable {
 
-    private static final Duration START_DEADLINE = Duration.ofSeconds(120);
+    private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 10;
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
+
+    /** Long enough for a node to find out that the machine of a client has vanished. */
+    private static final Duration REST_DEADLINE = Duration.ofMinutes(2);
+
+    private static final List<String> TAKEN_BY_CLIENTS =
+            List.of("calls", "request_bytes", "answer_bytes", "views", "watches");
 
     private final String id;
     private final Path dataDir;
@@ -186,6 +192,22 @@ public final class KvdProcess implements AutoCloseable {
     /** Waits until it answers its liveness page, quorum or not. */
     void awaitLive() {
         await(START_DEADLINE, "is live", () -> page("/livez").isPresent());
+    }
+
+    /**
+     * Waits until it holds nothing for clients. A node that keeps a little of each call refuses all
+     * calls in the end. An earlier release lacks the gauges, and passes.
+     */
+    void awaitRest() {
+        if (!distribution.equals(Distribution.home())) return;
+        for (String taken : TAKEN_BY_CLIENTS) {
+            String gauge = "quorate_server_" + taken;
+            var isZero = Pattern.compile("(?m)^" + gauge + " 0(\\.0)?$").asPredicate();
+            await(
+                    REST_DEADLINE,
+                    "has " + gauge + " back at 0",
+                    () -> page("/metrics").filter(isZero).isPresent());
+        }
     }
 
     boolean isReady() {

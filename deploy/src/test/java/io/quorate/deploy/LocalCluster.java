@@ -16,13 +16,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of real {@code kvd} processes, with data of its own. Closing it kills every process
- * that is left; the logs stay in {@code target/it}. Used by one thread.
+ * A cluster of real {@code kvd} processes, with data of its own. Close its clients first: closing
+ * the cluster checks that no node still holds anything for them, and kills the nodes. The logs stay
+ * in {@code target/it}. Used by one thread.
  */
 public final class LocalCluster implements AutoCloseable {
 
     private static final Duration ELECTION_DEADLINE = Duration.ofSeconds(60);
-    private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(120);
+    private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
     private static final String KVCTL_TIMEOUT = "60s";
 
     private final Path directory;
@@ -54,8 +55,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Members n1 and so on, each at a place of its own, all of them ready. */
-    public static LocalCluster startedAt(String test, List<Place> places) {
-        return new LocalCluster(test, places).allStarted();
+    public static LocalCluster startedAt(String test, List<Place> places, String... moreFlags) {
+        return new LocalCluster(test, places, moreFlags).allStarted();
     }
 
     private LocalCluster allStarted() {
@@ -63,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
             startAll();
             return this;
         } catch (Throwable failed) {
-            close();
+            killAll();
             throw failed;
         }
     }
@@ -163,6 +164,16 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
+            alive.forEach(KvdProcess::resume); // A test that fails may leave a node paused.
+            alive.forEach(KvdProcess::awaitRest);
+        } finally {
+            killAll();
+        }
+    }
+
+    private void killAll() {
         for (KvdProcess node : nodes) if (node.isAlive()) node.kill();
         for (KvdProcess node : nodes) node.close();
     }
