@@ -27,12 +27,16 @@ public final class Tool {
                         .map(directory -> Path.of(directory, program))
                         .filter(Files::isExecutable)
                         .findFirst();
-        if (found.isPresent()) return found.get();
-        String missing =
-                "%s is missing (apt-get install %s): what needs it is NOT TESTED"
-                        .formatted(program, debian);
+        require(found.isPresent(), "%s (apt-get install %s)".formatted(program, debian));
+        return found.orElseThrow();
+    }
+
+    /** Treats the lack of anything else, such as the rights of root, like a missing program. */
+    public static void require(boolean isThere, String what) {
+        if (isThere) return;
+        String missing = what + " is missing: what needs it is NOT TESTED";
         if ("required".equals(System.getenv("QUORATE_TOOLS"))) throw new AssertionError(missing);
         System.err.println("\n*** " + missing + " ***\n");
-        return Assumptions.abort(missing);
+        Assumptions.abort(missing);
     }
 }

@@ -44,10 +44,12 @@ class FullDiskTest {
     void mount() throws IOException {
         volume = Files.createDirectory(directory.resolve("volume"));
         Path image = directory.resolve("image");
-        assumeTrue(
+        boolean isMounted =
                 runs("truncate -s 400M " + image + " && mkfs.ext4 -q -F -m 0 " + image)
-                        && runs("mount -o loop " + image + " " + volume),
-                "no disk can be mounted here");
+                        && runs("mount -o loop " + image + " " + volume);
+        boolean isRequired = "required".equals(System.getenv("QUORATE_TOOLS"));
+        assumeTrue(isMounted || isRequired, "no disk can be mounted here");
+        assertTrue(isMounted, "the disk is mounted");
         assertTrue(runs("fallocate -l 100M " + volume + "/spare"));
     }
 

@@ -9,6 +9,7 @@ import io.quorate.deploy.KvdProcess;
 import io.quorate.deploy.LocalCluster;
 import io.quorate.deploy.Machine;
 import io.quorate.deploy.Place;
+import io.quorate.deploy.Tool;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +44,7 @@ class ServiceIT {
     @Test
     void aNodeWorksOnAVolumeWhoseRootIsRootsAndItsGroups() throws IOException {
         Path volume = Distribution.freshDirectory("volume-root");
-        assumeTrue(Machine.can(List.of("chown", "0:" + USER, volume.toString())), "not root");
+        Tool.require(Machine.can(List.of("chown", "0:" + USER, volume.toString())), "root");
         assertTrue(Machine.can(List.of("chmod", "2775", volume.toString())));
         List<String> kvd = new ArrayList<>(AS_USER);
         kvd.addAll(List.of(Distribution.home().resolve("bin/kvd").toString(), "--version"));
