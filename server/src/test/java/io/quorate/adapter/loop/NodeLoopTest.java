@@ -177,16 +177,20 @@ class NodeLoopTest {
         assertEquals(0, fatal.size());
     }
 
-    /** Reads of what is here, which are served in their turn. */
+    /** Eventual reads are served in their turn. The engine never confirms linearizable ones. */
     private final class Reads implements ReadAnswer {
         private final AtomicInteger served = new AtomicInteger();
         private final List<Failure> failures = new ArrayList<>();
 
         void post(int count, NodeLoop node) throws Exception {
+            post(count, Arrival.Level.EVENTUAL, node);
+        }
+
+        void post(int count, Arrival.Level level, NodeLoop node) throws Exception {
             loop.submit(
                             () -> {
                                 for (int i = 0; i < count; i++) {
-                                    node.post(new Arrival.Read(Arrival.Level.EVENTUAL, this));
+                                    node.post(new Arrival.Read(level, this));
                                 }
                             })
                     .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -222,6 +226,17 @@ class NodeLoopTest {
             assertEquals(turn, node.refused());
             assertEquals(REQUESTS_MAX, node.mailboxDepth());
         }
+    }
+
+    @Test
+    void requestsOfEarlierTurnsCountUntilTheyAreAnswered() throws Exception {
+        var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
+        node.drive(replica(new Counting(), node));
+        var reads = new Reads();
+        reads.post(REQUESTS_MAX - 1, Arrival.Level.LINEARIZABLE, node);
+        reads.post(3, node);
+        assertEquals(1, reads.served.get());
+        assertEquals(2, node.refused());
     }
 
     @Test
