@@ -1,0 +1,151 @@
+package io.quorate.deploy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A TCP proxy on loopback. It can hold bytes back, or forget idle connections as a NAT gateway
+ * does: it then drops their bytes, and tells neither end. Thread-safe.
+ */
+public final class Relay implements AutoCloseable {
+
+    private static final Duration SILENCE_DEADLINE = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(10);
+
+    private final URI target;
+    private final long memoryNanos;
+    private final ServerSocket listener;
+    private final List<Connection> connections = new CopyOnWriteArrayList<>();
+    private final Semaphore gate = new Semaphore(1);
+
+    /** A virtual thread that is interrupted closes the socket that it waits for. */
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    private Relay(String target, long memoryNanos) {
+        this.target = URI.create("tcp://" + target);
+        this.memoryNanos = memoryNanos;
+        try {
+            listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        } catch (IOException noPort) {
+            throw new UncheckedIOException(noPort);
+        }
+        threads.execute(this::accept);
+    }
+
+    /** A relay to host:port that forgets no connection. */
+    static Relay to(String target) {
+        return new Relay(target, Long.MAX_VALUE);
+    }
+
+    /** A relay to host:port that forgets a connection after so long without a byte. */
+    public static Relay forgetting(String target, Duration memory) {
+        return new Relay(target, memory.toNanos());
+    }
+
+    /** Where it listens: host:port. */
+    public String address() {
+        return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
+    }
+
+    /** Whether it still carries a connection that is at least so old. */
+    boolean carriesOneFor(Duration age) {
+        return connections.stream()
+                .filter(Connection::carries)
+                .anyMatch(each -> System.nanoTime() - each.openedAtNanos >= age.toNanos());
+    }
+
+    /** Holds back all bytes that come from now on. */
+    void hold() {
+        gate.acquireUninterruptibly();
+    }
+
+    /** Delivers what it has held back, and goes on. */
+    void release() {
+        gate.release();
+    }
+
+    /** Waits until each connection has ended or is forgotten. */
+    public void awaitSilence() {
+        long end = System.nanoTime() + SILENCE_DEADLINE.toNanos();
+        while (connections.stream().anyMatch(Connection::carries)) {
+            if (System.nanoTime() - end > 0) throw new AssertionError("a connection stays in use");
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private void accept() {
+        try (listener) {
+            while (true) {
+                var connection = new Connection(listener.accept());
+                connections.add(connection);
+                threads.execute(connection::serve);
+            }
+        } catch (IOException closed) {
+            // The relay has ended.
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        threads.close();
+    }
+
+    private final class Connection {
+
+        private final Socket caller;
+        private final long openedAtNanos = System.nanoTime();
+        private volatile long usedAtNanos = openedAtNanos;
+
+        Connection(Socket caller) {
+            this.caller = caller;
+        }
+
+        boolean carries() {
+            return !caller.isClosed() && System.nanoTime() - usedAtNanos < memoryNanos;
+        }
+
+        void serve() {
+            try (caller;
+                    var callee = new Socket(target.getHost(), target.getPort())) {
+                threads.execute(() -> carry(callee, caller));
+                carry(caller, callee);
+            } catch (IOException nobodyListens) {
+                // The caller sees its connection end.
+            }
+        }
+
+        private void carry(Socket from, Socket to) {
+            var bytes = new byte[1 << 16];
+            try {
+                to.setTcpNoDelay(true);
+                var in = from.getInputStream();
+                for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+                    if (!carries()) continue;
+                    usedAtNanos = System.nanoTime();
+                    gate.acquire();
+                    gate.release();
+                    to.getOutputStream().write(bytes, 0, count);
+                }
+            } catch (IOException | InterruptedException ended) {
+                // A broken connection ends like a closed one.
+            }
+            try {
+                if (carries()) to.close();
+            } catch (IOException cannotClose) {
+                throw new UncheckedIOException(cannotClose);
+            }
+        }
+    }
+}
