@@ -98,6 +98,14 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - name: KVD_INITIAL_CLUSTER
               value: quorate-0=quorate-0.quorate:7201,quorate-1=quorate-1.quorate:7201,quorate-2=quorate-2.quorate:7201
+            # A name such as quorate-0.quorate resolves only in this namespace. With the longer name,
+            # clients in other namespaces reach the leader too, and no follower forwards their writes.
+            # Kubernetes replaces $(NAME) only if NAME comes earlier in this list.
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: KVD_ADVERTISE_CLIENT
+              value: $(KVD_ID).quorate.$(POD_NAMESPACE).svc:7101
             - name: KVCTL_ENDPOINTS
               value: quorate-0.quorate:7101,quorate-1.quorate:7101,quorate-2.quorate:7101
           # A start can take minutes, because the node may replay its journal.

@@ -92,6 +92,19 @@ class KubernetesIT {
                 "metadata.name", environment("KVD_ID").getValueFrom().getFieldRef().getFieldPath());
     }
 
+    @Test
+    void aMemberTellsClientsANameThatResolvesInEveryNamespace() {
+        var pod = Map.of("metadata.name", "quorate-1", "metadata.namespace", "storage");
+        EnvVar advertised = environment("KVD_ADVERTISE_CLIENT");
+        String address = advertised.getValue();
+        for (EnvVar earlier : kvd.getEnv().subList(0, kvd.getEnv().indexOf(advertised))) {
+            if (earlier.getValueFrom() == null) continue;
+            String field = earlier.getValueFrom().getFieldRef().getFieldPath();
+            address = address.replace("$(" + earlier.getName() + ")", pod.get(field));
+        }
+        assertEquals("quorate-1." + set.getSpec().getServiceName() + ".storage.svc:7101", address);
+    }
+
     private EnvVar environment(String name) {
         return kvd.getEnv().stream()
                 .filter(v -> v.getName().equals(name))
