@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class ComposeCluster implements AutoCloseable {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 
     private final String project;
@@ -54,10 +54,12 @@ final class ComposeCluster implements AutoCloseable {
 
     /** Where the host reaches all nodes: host:port, with commas between. */
     String endpoints() {
-        return environment.entrySet().stream()
-                .filter(variable -> variable.getKey().startsWith("QUORATE_CLIENT_PORT_"))
-                .map(variable -> "127.0.0.1:" + variable.getValue())
-                .collect(Collectors.joining(","));
+        return nodes.stream().map(this::endpoint).collect(Collectors.joining(","));
+    }
+
+    /** Where the host reaches one node: host:port. */
+    String endpoint(String node) {
+        return "127.0.0.1:" + environment.get("QUORATE_CLIENT_PORT_" + (nodes.indexOf(node) + 1));
     }
 
     /** From now on its containers are made from the image of another version. */
@@ -88,7 +90,8 @@ final class ComposeCluster implements AutoCloseable {
                 .strip();
     }
 
-    private String container(String node) {
+    /** The id of a node's container. */
+    String container(String node) {
         return Docker.run(
                         "ps",
                         "--all",

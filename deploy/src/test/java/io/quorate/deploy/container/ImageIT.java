@@ -5,43 +5,58 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.deploy.IdleMinute;
 import io.quorate.deploy.PatientClient;
+import io.quorate.deploy.Relay;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The image as it is used, and misused. */
 @WithDocker
+@ExtendWith(IdleMinute.class)
 @Timeout(600)
 class ImageIT {
 
     private static final int CANNOT_START = 1;
     private static final int USAGE = 2;
+    private static final int NO_SUCH_HOST = 2;
+
+    /** Far less than real gateways have, and less than a member waits before it sends a ping. */
+    private static final Duration NAT_MEMORY = Duration.ofSeconds(15);
+
+    private static final Bytes SELDOM = Bytes.utf8("seldom");
 
     /** Names of this process alone, for containers and volumes. */
     private static final String UNIQUE = "quorate-" + Image.VERSION + "-";
 
     @Test
-    void aClusterComesUpIsUsedFromInsideAndHandsLeadershipOverWhenItsLeaderIsStopped() {
+    void aClusterComesUpIsUsedFromEverywhereAndHandsLeadershipOverWhenItsLeaderIsStopped() {
         try (var cluster = new ComposeCluster("image")) {
             cluster.exec("n1", "kvctl", "put", "greeting", "hello, world").orFail();
-            for (String node : cluster.nodes()) {
-                Docker.Ended got = cluster.exec(node, "kvctl", "get", "greeting").orFail();
-                assertEquals("hello, world\n", got.output(), node);
-                assertNoRights(cluster, node);
+            String follower = otherThan(leader(cluster, "n1"), cluster);
+            try (var nat = Relay.forgetting(cluster.endpoint(follower), NAT_MEMORY);
+                    var seldom = PatientClient.of(nat.address())) {
+                seldom.put(SELDOM, Bytes.utf8("before the silence"));
+                assertUsableFromInside(cluster);
+                assertWritableThroughEachPublishedPort(cluster);
+                assertWritableFromAnotherNamespace(cluster, follower);
+                nat.awaitSilence();
+                seldom.put(SELDOM, Bytes.utf8("after it"));
+                assertEquals(2, seldom.get(SELDOM).kv().orElseThrow().version());
             }
-            assertReachableFromTheHost(cluster);
             String leader = leader(cluster, "n1");
             cluster.compose("stop", leader).orFail();
             assertEquals("0", cluster.inspect(leader, "{{.State.ExitCode}}"));
             assertTrue(cluster.log(leader).contains("handed over to"), cluster.log(leader));
-            String other =
-                    cluster.nodes().stream().filter(n -> !n.equals(leader)).findFirst().get();
+            String other = otherThan(leader, cluster);
             cluster.exec(other, "kvctl", "put", "greeting", "still here").orFail();
             assertNotEquals(leader, leader(cluster, other));
             cluster.compose("start", leader).orFail();
@@ -52,18 +67,37 @@ class ImageIT {
         }
     }
 
-    /** By the published ports alone: the names that members have are the containers' own. */
-    private static void assertReachableFromTheHost(ComposeCluster cluster) {
-        Bytes key = Bytes.utf8("from the host");
-        try (var client = PatientClient.of(cluster.endpoints())) {
-            client.put(key, Bytes.utf8("too"));
-            assertEquals(Bytes.utf8("too"), client.get(key).kv().orElseThrow().value());
+    private static String otherThan(String node, ComposeCluster cluster) {
+        return cluster.nodes().stream().filter(n -> !n.equals(node)).findFirst().orElseThrow();
+    }
+
+    private static void assertUsableFromInside(ComposeCluster cluster) {
+        for (String node : cluster.nodes()) {
+            Docker.Ended got = cluster.exec(node, "kvctl", "get", "greeting").orFail();
+            assertEquals("hello, world\n", got.output(), node);
+            assertNoRights(cluster, node);
         }
-        for (String endpoint : cluster.endpoints().split(",", -1)) {
-            try (var client = PatientClient.of(endpoint)) {
-                assertEquals(Bytes.utf8("too"), client.get(key).kv().orElseThrow().value());
+    }
+
+    /** Each client knows one port. The names of the members resolve only in their containers. */
+    private static void assertWritableThroughEachPublishedPort(ComposeCluster cluster) {
+        Bytes key = Bytes.utf8("from the host");
+        long writes = 0;
+        for (String node : cluster.nodes()) {
+            try (var client = PatientClient.of(cluster.endpoint(node))) {
+                client.exactlyOnce().put(key, Bytes.utf8(node));
+                assertEquals(++writes, client.get(key).kv().orElseThrow().version(), node);
             }
         }
+    }
+
+    private static void assertWritableFromAnotherNamespace(ComposeCluster cluster, String through) {
+        try (var namespace = new AnotherNamespace(cluster.container(through))) {
+            Docker.Ended found = namespace.run("getent", "hosts", otherThan(through, cluster));
+            assertEquals(NO_SUCH_HOST, found.exitCode(), found::toString);
+            namespace.run("kvctl", "--timeout", "60s", "put", "from", "afar").orFail();
+        }
+        assertEquals("afar\n", cluster.exec("n1", "kvctl", "get", "from").orFail().output());
     }
 
     /** A user that may do nothing, on files that it cannot write but for its data. */
@@ -82,7 +116,7 @@ class ImageIT {
         return status.output()
                 .lines()
                 .filter(line -> line.contains(" leader "))
-                .map(line -> line.strip().split("\\s+")[0])
+                .map(line -> line.strip().split("\\s+", -1)[0])
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(status.toString()));
     }
@@ -110,7 +144,7 @@ class ImageIT {
         """)
     void anEnvironmentThatMakesNoSenseIsRefusedByName(String environment, String named) {
         List<String> arguments = new ArrayList<>();
-        for (String variable : environment.split(" ")) arguments.addAll(List.of("--env", variable));
+        for (String variable : environment.split(" ", -1)) arguments.addAll(List.of("--env", variable));
         Docker.Ended ended = runOnce(arguments);
         assertEquals(USAGE, ended.exitCode(), ended::toString);
         assertTrue(ended.output().contains(named), ended::toString);

@@ -1,0 +1,48 @@
+package io.quorate.deploy.container;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a pod in the Kubernetes namespace {@code apps} finds of a cluster in {@code storage}. Its
+ * resolver searches as Kubernetes sets it up, and knows the service for clients, which leads to one
+ * member. The other members have no name here, and no route.
+ */
+final class AnotherNamespace implements AutoCloseable {
+
+    private static final String SERVICE = "quorate-client.storage";
+    private static final String DOMAIN = "svc.cluster.local";
+
+    private final String member;
+    private final String network;
+
+    /** Makes a network in which the service leads to this container. */
+    AnotherNamespace(String member) {
+        this.member = member;
+        network = "quorate-apps-" + member;
+        Docker.run("network", "create", "--internal", network).orFail();
+        Docker.Ended connected =
+                Docker.run(
+                        "network", "connect", "--alias", SERVICE + "." + DOMAIN, network, member);
+        if (connected.exitCode() != 0) close();
+        connected.orFail();
+    }
+
+    /** Runs a program of the image in a new container. */
+    Docker.Ended run(String program, String... arguments) {
+        List<String> run = new ArrayList<>(List.of("run", "--rm", "--network", network));
+        // Questions for unknown names stay in the container.
+        run.addAll(List.of("--dns", "127.0.0.1", "--dns-option", "ndots:5"));
+        run.addAll(List.of("--dns-search", "apps." + DOMAIN, "--dns-search", DOMAIN));
+        run.addAll(List.of("--env", "KVCTL_ENDPOINTS=" + SERVICE + ":7101"));
+        run.addAll(List.of("--no-healthcheck", "--entrypoint", program, Image.tag()));
+        run.addAll(List.of(arguments));
+        return Docker.run(run.toArray(String[]::new));
+    }
+
+    @Override
+    public void close() {
+        Docker.run("network", "disconnect", network, member);
+        Docker.run("network", "rm", network);
+    }
+}
