@@ -24,6 +24,7 @@ class FailedDiskIT {
 
     private static final int HALTED = 3;
     private static final int WRITES = 40;
+    private static final int WRITES_OF_THREE_FILES = 70;
     private static final Bytes VALUE = Bytes.wrap(new byte[256 << 10]);
 
     @Test
@@ -84,6 +85,25 @@ class FailedDiskIT {
             for (Bytes key : acknowledged) {
                 assertEquals(VALUE, patient.get(key).kv().orElseThrow().value());
             }
+        }
+    }
+
+    /** The journal's next file holds nothing yet, so the node can make another one. */
+    @Test
+    void aFailedSyncOfAnUnusedFileIsLoggedAndTheNodeGoesOn() throws IOException {
+        try (var cluster = LocalCluster.started("failed-sync-ahead", 1)) {
+            KvdProcess node = cluster.node("n1");
+            Process tracer = failNextSync(threadId(node, "journal-ahead"));
+            try (var client = PatientClient.of(cluster.endpoints())) {
+                List<Bytes> acknowledged = new ArrayList<>();
+                while (acknowledged.size() < WRITES_OF_THREE_FILES) {
+                    assertTrue(node.isAlive(), node::log);
+                    write(client, acknowledged);
+                }
+            } finally {
+                tracer.destroy();
+            }
+            assertTrue(node.log().contains("Input/output error"), node::log);
         }
     }
 

@@ -4,6 +4,9 @@ import io.quorate.replica.journal.Ahead;
 import io.quorate.replica.journal.Spare;
 import io.quorate.replica.journal.Spares;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
  * and is woken when there is a result.
  */
 final class AheadThread implements Ahead, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AheadThread.class);
 
     /** How long it waits between two attempts or checks. */
     static final long RETRY_NANOS = 500_000_000L;
@@ -87,6 +92,9 @@ final class AheadThread implements Ahead, AutoCloseable {
                 ready.set(spare);
                 wake.run();
             } catch (IOException e) {
+                // Clients hear of a full disk whatever the cause, so the log has to name it.
+                if (!isFailing)
+                    LOG.warn("cannot prepare the journal's next file: {}", e.toString());
                 tell(true);
                 LockSupport.parkNanos(this, RETRY_NANOS);
             }
