@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A test in which nothing happens for a minute: longer than all times after which a node or a
- * client gives up a connection. It has a node of its own, and runs beside the tests of a class that
- * takes about as long, so that the build does not wait for it.
+ * A test in which nothing happens for a minute: long enough for a node to refuse a client that
+ * pings too often. It has a node of its own, and runs beside the tests of a class that takes about
+ * as long, so that the build does not wait for it.
  */
 public final class IdleMinute implements BeforeAllCallback, AfterAllCallback {
 

@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a pod in the Kubernetes namespace {@code apps} finds of a cluster in {@code storage}. Its
- * resolver searches as Kubernetes sets it up, and knows the service for clients, which leads to one
- * member. The other members have no name here, and no route.
+ * What a pod finds of a cluster in another Kubernetes namespace: the name of the service for
+ * clients, which leads to one member. The other members have no name here, and no route.
  */
 final class AnotherNamespace implements AutoCloseable {
 
-    private static final String SERVICE = "quorate-client.storage";
-    private static final String DOMAIN = "svc.cluster.local";
+    private static final String SERVICE = "quorate-client.storage.svc.cluster.local";
 
     private final String member;
     private final String network;
@@ -22,8 +20,7 @@ final class AnotherNamespace implements AutoCloseable {
         network = "quorate-apps-" + member;
         Docker.run("network", "create", "--internal", network).orFail();
         Docker.Ended connected =
-                Docker.run(
-                        "network", "connect", "--alias", SERVICE + "." + DOMAIN, network, member);
+                Docker.run("network", "connect", "--alias", SERVICE, network, member);
         if (connected.exitCode() != 0) close();
         connected.orFail();
     }
@@ -32,8 +29,8 @@ final class AnotherNamespace implements AutoCloseable {
     Docker.Ended run(String program, String... arguments) {
         List<String> run = new ArrayList<>(List.of("run", "--rm", "--network", network));
         // Questions for unknown names stay in the container.
-        run.addAll(List.of("--dns", "127.0.0.1", "--dns-option", "ndots:5"));
-        run.addAll(List.of("--dns-search", "apps." + DOMAIN, "--dns-search", DOMAIN));
+        run.addAll(List.of("--dns", "127.0.0.1", "--dns-search", "."));
+        run.addAll(List.of("--dns-option", "timeout:1", "--dns-option", "attempts:1"));
         run.addAll(List.of("--env", "KVCTL_ENDPOINTS=" + SERVICE + ":7101"));
         run.addAll(List.of("--no-healthcheck", "--entrypoint", program, Image.tag()));
         run.addAll(List.of(arguments));

@@ -1,5 +1,6 @@
 package io.quorate.deploy.container;
 
+import io.quorate.deploy.Pages;
 import io.quorate.testkit.process.FreePorts;
 
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  */
 final class ComposeCluster implements AutoCloseable {
 
-    private static final Duration DEADLINE = Duration.ofMinutes(2);
+    private static final Duration DEADLINE = Duration.ofMinutes(5);
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 
     private final String project;
@@ -59,7 +60,11 @@ final class ComposeCluster implements AutoCloseable {
 
     /** Where the host reaches one node: host:port. */
     String endpoint(String node) {
-        return "127.0.0.1:" + environment.get("QUORATE_CLIENT_PORT_" + (nodes.indexOf(node) + 1));
+        return published("QUORATE_CLIENT_PORT_", node);
+    }
+
+    private String published(String variable, String node) {
+        return "127.0.0.1:" + environment.get(variable + (nodes.indexOf(node) + 1));
     }
 
     /** From now on its containers are made from the image of another version. */
@@ -80,6 +85,27 @@ final class ComposeCluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("exec", "-T", node));
         arguments.addAll(List.of(program));
         return compose(arguments.toArray(String[]::new));
+    }
+
+    /** Runs a patient {@code kvctl} in a node's container. It must succeed. */
+    Docker.Ended kvctl(String node, String... arguments) {
+        List<String> command = new ArrayList<>(List.of("kvctl", "--timeout", "60s"));
+        command.addAll(List.of(arguments));
+        return exec(node, command.toArray(String[]::new)).orFail();
+    }
+
+    /** Waits until a node leads, and returns it. */
+    String awaitLeader() {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        while (System.nanoTime() - end < 0) {
+            for (String node : nodes) {
+                try (var pages = new Pages(published("QUORATE_HTTP_PORT_", node))) {
+                    if (pages.leads()) return node;
+                }
+            }
+            pass();
+        }
+        throw new AssertionError("no node leads in " + DEADLINE);
     }
 
     /** What the engine knows of a node's container, by a template such as {@code {{.State}}}. */

@@ -40,8 +40,8 @@ class ImageIT {
     @Test
     void aClusterComesUpIsUsedFromEverywhereAndHandsLeadershipOverWhenItsLeaderIsStopped() {
         try (var cluster = new ComposeCluster("image")) {
-            cluster.exec("n1", "kvctl", "put", "greeting", "hello, world").orFail();
-            String follower = otherThan(leader(cluster, "n1"), cluster);
+            cluster.kvctl("n1", "put", "greeting", "hello, world");
+            String follower = otherThan(cluster.awaitLeader(), cluster);
             try (var nat = Relay.forgetting(cluster.endpoint(follower), NAT_MEMORY);
                     var seldom = PatientClient.of(nat.address())) {
                 seldom.put(SELDOM, Bytes.utf8("before the silence"));
@@ -52,16 +52,16 @@ class ImageIT {
                 seldom.put(SELDOM, Bytes.utf8("after it"));
                 assertEquals(2, seldom.get(SELDOM).kv().orElseThrow().version());
             }
-            String leader = leader(cluster, "n1");
+            String leader = cluster.awaitLeader();
             cluster.compose("stop", leader).orFail();
             assertEquals("0", cluster.inspect(leader, "{{.State.ExitCode}}"));
             assertTrue(cluster.log(leader).contains("handed over to"), cluster.log(leader));
             String other = otherThan(leader, cluster);
-            cluster.exec(other, "kvctl", "put", "greeting", "still here").orFail();
-            assertNotEquals(leader, leader(cluster, other));
+            cluster.kvctl(other, "put", "greeting", "still here");
+            assertNotEquals(leader, cluster.awaitLeader());
             cluster.compose("start", leader).orFail();
             cluster.awaitHealthy(leader);
-            Docker.Ended got = cluster.exec(leader, "kvctl", "get", "greeting").orFail();
+            Docker.Ended got = cluster.kvctl(leader, "get", "greeting");
             assertEquals("still here\n", got.output());
             outlivesItsContainers(cluster);
         }
@@ -72,8 +72,10 @@ class ImageIT {
     }
 
     private static void assertUsableFromInside(ComposeCluster cluster) {
+        Docker.Ended status = cluster.kvctl("n1", "status");
+        assertTrue(status.output().contains(" leader "), status::toString);
         for (String node : cluster.nodes()) {
-            Docker.Ended got = cluster.exec(node, "kvctl", "get", "greeting").orFail();
+            Docker.Ended got = cluster.kvctl(node, "get", "greeting");
             assertEquals("hello, world\n", got.output(), node);
             assertNoRights(cluster, node);
         }
@@ -97,7 +99,7 @@ class ImageIT {
             assertEquals(NO_SUCH_HOST, found.exitCode(), found::toString);
             namespace.run("kvctl", "--timeout", "60s", "put", "from", "afar").orFail();
         }
-        assertEquals("afar\n", cluster.exec("n1", "kvctl", "get", "from").orFail().output());
+        assertEquals("afar\n", cluster.kvctl("n1", "get", "from").output());
     }
 
     /** A user that may do nothing, on files that it cannot write but for its data. */
@@ -111,22 +113,12 @@ class ImageIT {
         assertEquals("CapBnd:\t0000000000000000\n", status.output());
     }
 
-    private static String leader(ComposeCluster cluster, String asked) {
-        Docker.Ended status = cluster.exec(asked, "kvctl", "status").orFail();
-        return status.output()
-                .lines()
-                .filter(line -> line.contains(" leader "))
-                .map(line -> line.strip().split("\\s+", -1)[0])
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(status.toString()));
-    }
-
     /** The volumes are what a cluster is: new containers on them are the same cluster. */
     private static void outlivesItsContainers(ComposeCluster cluster) {
         cluster.compose("down").orFail();
         cluster.compose("up", "--no-build", "--detach").orFail();
         cluster.nodes().forEach(cluster::awaitHealthy);
-        Docker.Ended got = cluster.exec("n2", "kvctl", "get", "greeting").orFail();
+        Docker.Ended got = cluster.kvctl("n2", "get", "greeting");
         assertEquals("still here\n", got.output());
     }
 
@@ -144,7 +136,8 @@ class ImageIT {
         """)
     void anEnvironmentThatMakesNoSenseIsRefusedByName(String environment, String named) {
         List<String> arguments = new ArrayList<>();
-        for (String variable : environment.split(" ", -1)) arguments.addAll(List.of("--env", variable));
+        for (String variable : environment.split(" ", -1))
+            arguments.addAll(List.of("--env", variable));
         Docker.Ended ended = runOnce(arguments);
         assertEquals(USAGE, ended.exitCode(), ended::toString);
         assertTrue(ended.output().contains(named), ended::toString);
