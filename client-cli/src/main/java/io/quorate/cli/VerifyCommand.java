@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.cli.verify.Finding;
+import io.quorate.cli.verify.Load;
 import io.quorate.cli.verify.Model;
+import io.quorate.cli.verify.Rounds;
 import io.quorate.cli.verify.Run;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -26,7 +28,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -40,16 +41,22 @@ import java.util.SplittableRandom;
         description = "Tests whether the cluster keeps its guarantees.",
         footer = {
             "",
-            "Clients get, put, delete, compare and append at the same time, on every member. kvctl",
-            "records all answers, and then looks for those that a correct cluster cannot give. The",
-            "clients use only keys under verify/, and kvctl deletes these keys at the end. You can",
-            "kill members meanwhile.",
+            "Clients get, put, delete, compare and append at the same time, on every member. They",
+            "also use pipelines, exactly-once writes and a lock. kvctl records all answers, and",
+            "then looks for those that a correct cluster cannot give. The clients use only keys",
+            "under verify/, and kvctl deletes these keys at the end. You can kill members and take",
+            "their disks away meanwhile.",
+            "",
+            "A long test has rounds of 400,000 operations. The report and --history show the last",
+            "round: the first one that does not pass ends the test.",
             "",
             "Each checker looks at other properties:",
             "  linearizability      each key: one order of all operations explains every answer",
             "  order of revisions   all keys: the revisions are such an order and fit real time",
             "  list-append cycles   transactions: no two of them each had to come before the other",
             "  session guarantees   every session saw all that it had written and read",
+            "  order of pipelines   no operation overtook an earlier write of its pipeline",
+            "  fences of locks      no holder wrote after a later one, or after its lock had ended",
             "",
             "Exit codes: 0 if all guarantees hold; 7 if one was broken, and kvctl then prints the",
             "operations that show it; 8 if a checker could not decide; 3 if no request was",
@@ -123,6 +130,13 @@ final class VerifyCommand extends Subcommand {
             description = "Check a saved record. The cluster is not needed.")
     private Optional<Path> check;
 
+    @Option(
+            names = "--overload",
+            description =
+                    "Also send more large writes than the cluster can take. This slows down or"
+                            + " fails the requests of all its other clients.")
+    private boolean overloads;
+
     @Override
     Transport transport() {
         return Transport.EPOLL;
@@ -140,8 +154,8 @@ final class VerifyCommand extends Subcommand {
         checkRange("--keys", keys, KEYS_MAX);
         if (check.isPresent()) {
             if (history.isPresent()) throw usage("give either --history or --check");
-            refuse("with --check", "--seconds", "--clients", "--keys", "--seed");
-            return judge(saved(check.get()), new VerifyReport.Source.Saved(check.get()), streams);
+            refuse("with --check", "--seconds", "--clients", "--keys", "--seed", "--overload");
+            return judge(check.get(), streams);
         }
         if (history.isPresent()) make(history.get());
         try {
@@ -168,25 +182,25 @@ final class VerifyCommand extends Subcommand {
                         keys,
                         Duration.ofSeconds(seconds),
                         model,
-                        seed.orElseGet(() -> random.nextLong(SEEDS)));
-        var run = new Run(client, settings);
-        interruption().endBy(run::stop, globals().timeout().plus(CHECKING));
-        History seen;
-        try (var _ = Progress.show(streams, "verify", run::soFar)) {
-            seen = run.run();
+                        seed.orElseGet(() -> random.nextLong(SEEDS)),
+                        overloads ? Load.OVERLOAD : Load.NORMAL,
+                        Run.OPERATIONS_MAX);
+        var rounds = new Rounds(client, settings);
+        interruption().endBy(rounds::stop, globals().timeout().plus(CHECKING));
+        Rounds.Last last;
+        try (var _ = Progress.show(streams, "verify", rounds::soFar)) {
+            last = rounds.run();
         }
+        Run run = last.run();
         run.leftBehind().ifPresent(why -> tellLeftBehind(prefix, why, streams));
-        if (history.isPresent()) write(seen, history.get());
-        int code = judge(seen, new VerifyReport.Source.Worked(settings, run), streams);
-        if (code != ExitCode.DONE && history.isEmpty()) keep(seen, streams);
-        if (run.isFull()) {
-            String most = "kvctl verify: the clients stopped early, after %,d operations.%n";
-            streams.err().printf(Locale.ROOT, most, Run.OPERATIONS_MAX);
+        boolean isLost = history.isPresent() && !keep(last.seen(), streams);
+        var source = new VerifyReport.Source.Worked(settings, last);
+        int code = report(source, last.seen(), last.findings(), run.weakness(last.seen()), streams);
+        if (code != ExitCode.DONE && history.isEmpty()) keep(last.seen(), streams);
+        for (String address : run.unread()) {
+            streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
         }
-        Optional<String> weakness = run.weakness(seen);
-        if (code != ExitCode.DONE || weakness.isEmpty()) return code;
-        streams.err().println("kvctl verify: this decides nothing: " + weakness.get() + ".");
-        return ExitCode.UNDECIDED;
+        return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;
     }
 
     private static void tellLeftBehind(String prefix, KvException why, Streams streams) {
@@ -201,7 +215,24 @@ final class VerifyCommand extends Subcommand {
                                 + " minutes.");
     }
 
-    private int judge(History seen, VerifyReport.Source source, Streams streams)
+    private int judge(Path file, Streams streams) throws IOException {
+        History seen = saved(file);
+        List<Finding> findings;
+        try {
+            findings = Finding.of(seen, model);
+        } catch (IllegalArgumentException unfit) {
+            throw usage("the history cannot be checked: " + unfit.getMessage());
+        }
+        var source = new VerifyReport.Source.Saved(file);
+        return report(source, seen, findings, Run.weaknessOf(seen), streams);
+    }
+
+    private int report(
+            VerifyReport.Source source,
+            History seen,
+            List<Finding> found,
+            Optional<String> weakness,
+            Streams streams)
             throws IOException {
         if (seen.operations().stream().noneMatch(operation -> operation.isOk())) {
             streams.err()
@@ -209,12 +240,8 @@ final class VerifyCommand extends Subcommand {
                             "kvctl verify: no request was answered, so there is nothing to check.");
             return ExitCode.UNREACHABLE;
         }
-        List<Finding> findings;
-        try {
-            findings = Finding.of(seen, model);
-        } catch (IllegalArgumentException unfit) {
-            throw usage("the history cannot be checked: " + unfit.getMessage());
-        }
+        List<Finding> findings =
+                found.stream().map(each -> weakness.map(each::weakened).orElse(each)).toList();
         var report = new VerifyReport(source, seen, model, findings);
         if (wantsJson()) streams.line(report.json());
         else report.print(streams);
@@ -261,17 +288,23 @@ final class VerifyCommand extends Subcommand {
     }
 
     /**
-     * Saves the history of a failed run even without {@code --history}, because the next run may
-     * not find the same fault. If it cannot be saved, the verdict stays.
+     * Saves the history, and returns whether that worked. A failed run saves it even without {@code
+     * --history}, because the next run may not find the same fault. If it cannot be saved, the
+     * verdict stays.
      */
-    private static void keep(History seen, Streams streams) {
+    private boolean keep(History seen, Streams streams) {
         String record = "kvctl verify: the record of all answers ";
         try {
-            Path file = Files.createTempFile("kvctl-verify-", ".history");
+            Path file =
+                    history.isPresent()
+                            ? history.get()
+                            : Files.createTempFile("kvctl-verify-", ".history");
             write(seen, file);
-            streams.err().println(record + "is saved in " + file + ".");
+            if (history.isEmpty()) streams.err().println(record + "is saved in " + file + ".");
+            return true;
         } catch (IOException notSaved) {
             streams.err().println(record + "is lost: " + FileProblem.words(notSaved) + ".");
+            return false;
         }
     }
 }

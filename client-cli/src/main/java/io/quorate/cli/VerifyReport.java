@@ -3,6 +3,7 @@ package io.quorate.cli;
 import io.quorate.cli.verify.Excerpt;
 import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.Model;
+import io.quorate.cli.verify.Rounds;
 import io.quorate.cli.verify.Run;
 import io.quorate.cli.verify.Tally;
 import io.quorate.verify.Anomaly;
@@ -26,7 +27,7 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
     sealed interface Source {
 
         /** This command has just recorded it. */
-        record Worked(Run.Settings settings, Run run) implements Source {}
+        record Worked(Run.Settings settings, Rounds.Last round) implements Source {}
 
         /** It comes from a file. */
         record Saved(Path file) implements Source {}
@@ -54,7 +55,8 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
         }
         table.print(streams);
         if (source instanceof Source.Worked worked) {
-            streams.line("reads answered by " + answeredBy(worked.run()));
+            streams.line("reads answered by " + answeredBy(worked.round().run()));
+            if (worked.round().number() > 1) streams.line(earlier(worked.round()));
         }
         streams.line("");
         var verdicts = new Table("CHECKED", "VERDICT");
@@ -69,7 +71,7 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
         return switch (source) {
             case Source.Saved(Path file) ->
                     file + ": " + history.size() + " operations, held to " + model;
-            case Source.Worked(Run.Settings settings, Run _) ->
+            case Source.Worked(Run.Settings settings, Rounds.Last _) ->
                     String.format(
                             Locale.ROOT,
                             "%d operations by %d clients on %d keys at %d members, held to %s; seed"
@@ -81,6 +83,14 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
                             model,
                             settings.seed());
         };
+    }
+
+    private static String earlier(Rounds.Last round) {
+        return "this was round "
+                + round.number()
+                + "; all guarantees held in the "
+                + round.earlierOperations()
+                + " operations before it";
     }
 
     private static String answeredBy(Run run) {
@@ -111,7 +121,8 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
         for (Anomaly anomaly : anomalies.subList(0, Math.min(ANOMALIES_MAX, anomalies.size()))) {
             streams.line("");
             streams.line(finding.checker() + ": " + anomaly.name());
-            for (String line : anomaly.explanation().split("\n")) streams.line("  " + cut(line));
+            for (String line : anomaly.explanation().lines().toList())
+                streams.line("  " + cut(line));
             for (Operation operation : Excerpt.of(anomaly, history)) {
                 streams.line("    " + cut(operation.toString()));
             }
@@ -123,20 +134,17 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
     }
 
     private boolean holds() {
-        boolean isWeak =
-                source instanceof Source.Worked(var _, Run run)
-                        && run.weakness(history).isPresent();
-        return !isWeak && Finding.worst(findings).holds();
+        return Finding.worst(findings).holds();
     }
 
     String json() {
         var json = new Json().object().field("holds", holds()).field("model", model.toString());
-        if (source instanceof Source.Worked(Run.Settings settings, Run run)) {
+        if (source instanceof Source.Worked(Run.Settings settings, Rounds.Last round)) {
             json.field("seed", settings.seed())
                     .field("clients", settings.clients())
                     .field("keys", settings.keys())
                     .object("reads_by_node");
-            run.readsByNode().forEach(json::field);
+            round.run().readsByNode().forEach(json::field);
             json.end();
         }
         json.list("operations");
@@ -155,7 +163,12 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
         }
         json.endList().list("checks");
         for (Finding finding : findings) check(json, finding);
-        return json.endList().end().toString();
+        json.endList();
+        if (source instanceof Source.Worked(Run.Settings _, Rounds.Last round)) {
+            json.field("round", round.number())
+                    .field("earlier_operations", round.earlierOperations());
+        }
+        return json.end().toString();
     }
 
     private void check(Json json, Finding finding) {

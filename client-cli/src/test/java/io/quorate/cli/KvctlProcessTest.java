@@ -178,6 +178,7 @@ final class KvctlProcessTest {
 
     @Test
     void anInterruptedVerifyJudgesWhatItSawAndTidiesUp() throws Exception {
+        cluster.locksAreTaken = true; // The test cluster ignores fences, which verify would find.
         Process verify = kvctl("verify", "--seconds", "3600").start();
         await(verify, () -> cluster.keyCount() >= 3);
         interrupt(verify);
@@ -196,6 +197,30 @@ final class KvctlProcessTest {
         verify.command().add(java, "-Djava.io.tmpdir=/dev/null/none");
         Process process = verify.redirectOutput(Redirect.DISCARD).start();
         await(process, member::hasLied);
+        interrupt(process);
+        String errors = errorsOf(process);
+        assertEquals(7, process.waitFor(), errors);
+        assertTrue(errors.contains("the record of all answers is lost: "), errors);
+    }
+
+    @Test
+    void aFaultIsReportedEvenIfItsHistoryFileFails(@TempDir Path folder) throws Exception {
+        member.lieOnce("/r/");
+        Path file = folder.resolve("history");
+        var verify =
+                kvctl(
+                        "verify",
+                        "--seconds",
+                        "3600",
+                        "--keys",
+                        "1",
+                        "--clients",
+                        "1",
+                        "--history",
+                        file.toString());
+        Process process = verify.redirectOutput(Redirect.DISCARD).start();
+        await(process, member::hasLied);
+        Files.delete(file);
         interrupt(process);
         String errors = errorsOf(process);
         assertEquals(7, process.waitFor(), errors);

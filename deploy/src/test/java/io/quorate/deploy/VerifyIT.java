@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
 
@@ -14,12 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** {@code kvctl verify} against real nodes: true ones that are killed, and one that lies. */
 @Timeout(300)
 class VerifyIT {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final RangeQuery KEYS = RangeQuery.prefix(Bytes.utf8("verify/"));
     private static final int KILLS = 2;
 
@@ -38,15 +40,74 @@ class VerifyIT {
                 cluster.start(leader);
                 leader.awaitReady();
             }
+            awaitKeys(cluster.awaitLeader(), client, "/pipelined/", "/once/", "/fenced/");
             verify.interrupt();
             Finished ended = verify.awaitEnd();
             assertEquals(0, ended.exitCode(), ended.toString());
             for (KvdProcess node : cluster.nodes()) {
                 assertTrue(ended.text().contains(node.id() + ": "), "all answer reads: " + ended);
             }
+            for (String checker : List.of("order of pipelines", "fences of locks")) {
+                assertTrue(ended.text().contains(checker), ended.toString());
+            }
             assertEquals(0, client.count(KEYS).count(), "what was stored is removed");
             Finished again = Finished.run("kvctl", "verify", "--check", history.toString());
             assertEquals(0, again.exitCode(), again.toString());
+        }
+    }
+
+    @Test
+    void anOverloadedClusterKeepsItsWord() {
+        try (var cluster = LocalCluster.started("verify-overload", 1);
+                var client = PatientClient.of(cluster.endpoints())) {
+            KvdProcess node = cluster.awaitLeader();
+            Running verify = verify(cluster.endpoints(), "--overload");
+            try {
+                node.await(DEADLINE, "refuses writes", () -> refusals(node) > 0);
+                awaitKeys(node, client, "/pipelined/", "/once/");
+            } finally {
+                verify.interrupt();
+            }
+            Finished ended = verify.awaitEnd();
+            assertEquals(0, ended.exitCode(), ended.toString());
+        }
+    }
+
+    private static double refusals(KvdProcess node) {
+        return node.metric("quorate_server_requests_refused_total")
+                + node.metric("quorate_server_proposals_failed_total");
+    }
+
+    /** The only member begins anew, and serves as if nothing had been written. */
+    @Test
+    void aClusterThatLosesItsDisksDoesNotPass() {
+        try (var cluster = LocalCluster.started("verify-wiped", 1);
+                var client = PatientClient.of(cluster.endpoints())) {
+            KvdProcess node = cluster.awaitLeader();
+            Running verify = verify(cluster.endpoints());
+            try {
+                awaitKeys(node, client, "/once/");
+                node.kill();
+                node.awaitEnd();
+                node.wipe();
+                cluster.start(node);
+                node.awaitReady();
+            } finally {
+                verify.interrupt();
+            }
+            Finished ended = verify.awaitEnd();
+            assertEquals(7, ended.exitCode(), ended.toString());
+        }
+    }
+
+    /** Waits until the clients have written keys of these kinds. */
+    private static void awaitKeys(KvdProcess node, KvClient client, String... kinds) {
+        for (String kind : kinds) {
+            Predicate<KeyValue> isOfKind = kv -> kv.key().text().orElseThrow().contains(kind);
+            node.await(
+                    DEADLINE,
+                    "has a key with " + kind,
+                    () -> client.range(KEYS.keysOnly()).kvs().stream().anyMatch(isOfKind));
         }
     }
 

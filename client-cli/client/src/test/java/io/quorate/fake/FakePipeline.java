@@ -37,7 +37,8 @@ final class FakePipeline implements StreamObserver<PipelineRequest> {
                         kv.delete(
                                 operation.getDelete(),
                                 result(PipelineResult.newBuilder()::setDelete));
-                case TXN, OPERATION_NOT_SET ->
+                case TXN -> kv.txn(operation.getTxn(), result(PipelineResult.newBuilder()::setTxn));
+                case OPERATION_NOT_SET ->
                         throw new UnsupportedOperationException(operation.toString());
             }
         }

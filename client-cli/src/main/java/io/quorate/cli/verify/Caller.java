@@ -4,12 +4,9 @@ import io.quorate.client.Consistency;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.Token;
-import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Level;
 import io.quorate.verify.Outcome;
-
-import java.util.function.LongSupplier;
 
 /**
  * One client of a test run. It sends one request after the other and records the answers. Its
@@ -23,8 +20,7 @@ final class Caller {
     private final KvClient writing;
     private final Members members;
     private final Store store;
-    private final HistoryRecorder recorder;
-    private final LongSupplier sinceStart;
+    private final Recording recording;
     private final Draws draws;
     private Token token = Token.NONE;
     private long sequence;
@@ -34,7 +30,6 @@ final class Caller {
      *     session
      * @param writing sends the requests that only the leader serves
      * @param members sends the reads that any member serves
-     * @param sinceStart the nanoseconds for the history
      */
     Caller(
             int number,
@@ -42,16 +37,14 @@ final class Caller {
             KvClient writing,
             Members members,
             Store store,
-            HistoryRecorder recorder,
-            LongSupplier sinceStart,
+            Recording recording,
             Draws draws) {
         this.number = number;
         this.model = model;
         this.writing = writing;
         this.members = members;
         this.store = store;
-        this.recorder = recorder;
-        this.sinceStart = sinceStart;
+        this.recording = recording;
         this.draws = draws;
     }
 
@@ -86,22 +79,15 @@ final class Caller {
     }
 
     private Outcome alone(Kv kv, Invocation invocation) {
-        int id = recorder.invoked(sinceStart.getAsLong(), number, invocation);
-        return completed(id, store.take(kv, invocation));
+        int id = recording.begin(number, invocation);
+        return recording.end(id, store.take(kv, invocation));
     }
 
     private Outcome inSession(KvClient client, Invocation invocation) {
         var session = client.session(token);
-        int id =
-                recorder.invoked(
-                        sinceStart.getAsLong(), number, number + 1L, ++sequence, invocation);
+        int id = recording.begin(number, number + 1L, ++sequence, invocation);
         Outcome outcome = store.take(session, invocation);
         token = session.token();
-        return completed(id, outcome);
-    }
-
-    private Outcome completed(int id, Outcome outcome) {
-        recorder.completed(sinceStart.getAsLong(), id, outcome);
-        return outcome;
+        return recording.end(id, outcome);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next request of one client, from a seed: reads and writes of a few registers, appends
@@ -59,7 +60,7 @@ final class Draws {
     private void addReads(Level level, int share) {
         choices.add(new Choice(5 * share, () -> new Invocation.Get(register(), level)));
         choices.add(new Choice(2 * share, () -> readList(place(), level)));
-        choices.add(new Choice(share, () -> range(level)));
+        choices.add(new Choice(share, () -> range("r/", level)));
     }
 
     Invocation next() {
@@ -87,7 +88,7 @@ final class Draws {
     /** The reads at the end of a run, which make all writes visible. */
     static List<Invocation> last(int registers, Lists lists) {
         List<Invocation> reads = new ArrayList<>();
-        reads.add(range(Level.LINEARIZABLE));
+        reads.addAll(ranges());
         for (int i = 0; i < registers; i++) {
             reads.add(new Invocation.Get(register(i), Level.LINEARIZABLE));
         }
@@ -97,13 +98,20 @@ final class Draws {
         return reads;
     }
 
+    /** Ranges that together show all keys but the lists. */
+    static List<Invocation> ranges() {
+        return Stream.of("r/", Bursts.PIPELINED, Bursts.ONCE, Locker.FENCED)
+                .map(folder -> range(folder, Level.LINEARIZABLE))
+                .toList();
+    }
+
     private static String register(int number) {
         return "r/" + number;
     }
 
-    /** The bounds of a range that has all registers and nothing else. */
-    private static Invocation range(Level level) {
-        return new Invocation.Range("r/", "r0", level);
+    /** All keys below a name that ends with '/'. The next character is '0'. */
+    private static Invocation range(String folder, Level level) {
+        return new Invocation.Range(folder, folder.replace('/', '0'), level);
     }
 
     private String register() {

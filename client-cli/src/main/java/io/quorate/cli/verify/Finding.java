@@ -5,6 +5,8 @@ import io.quorate.verify.History;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.cycle.ListAppend;
 import io.quorate.verify.linearizability.Linearizability;
+import io.quorate.verify.order.FenceOrder;
+import io.quorate.verify.order.PipelineOrder;
 import io.quorate.verify.revision.RevisionOrder;
 import io.quorate.verify.session.Promises;
 import io.quorate.verify.session.SessionGuarantees;
@@ -41,7 +43,23 @@ public record Finding(String checker, Verdict verdict) {
             Verdict verdict = SessionGuarantees.check(history, List.of(), IN_SESSIONS);
             findings.add(new Finding("session guarantees", verdict));
         }
+        History pipelined = below(Bursts.PIPELINED, history);
+        if (pipelined.size() > 0) {
+            findings.add(new Finding("order of pipelines", PipelineOrder.check(pipelined)));
+        }
+        History fenced = below(Locker.FENCED, history);
+        if (fenced.size() > 0)
+            findings.add(new Finding("fences of locks", FenceOrder.check(fenced)));
         return findings;
+    }
+
+    private static History below(String folder, History history) {
+        return history.only(each -> each.invocation().onlyKey().orElse("").startsWith(folder));
+    }
+
+    /** The same for a history that shows too little: a violation stays, but nothing holds. */
+    public Finding weakened(String why) {
+        return new Finding(checker, verdict.and(new Verdict.Undecided(why)));
     }
 
     /** The anomalies, those with the fewest operations first. */

@@ -18,6 +18,9 @@ final class Members implements AutoCloseable {
     /** A member that is up answers a read much sooner. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
+    /** The last reads are large. A member that is down delays the end by this time. */
+    private static final Duration LAST_READ_TIMEOUT = Duration.ofSeconds(10);
+
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** One member. */
@@ -82,6 +85,12 @@ final class Members implements AutoCloseable {
             if (!member.rests(nowNanos)) return member;
         }
         return members.get(start % members.size());
+    }
+
+    /** The client for the last reads of a member, by the place of its address. */
+    KvClient forLastReads(int index) {
+        KvClient client = members.get(index).client;
+        return client.with(client.options().withTimeout(LAST_READ_TIMEOUT));
     }
 
     int size() {

@@ -1,22 +1,24 @@
 package io.quorate.cli.verify;
 
+import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.Keys;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.verify.History;
-import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Outcome;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Lets clients work on a cluster at the same time for a while, and records what they see. Failures
@@ -24,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Run {
 
-    /** The run ends after this many operations: about 200 MiB of history. */
+    /** By default a run ends after this many operations: about 200 MiB of history. */
     public static final int OPERATIONS_MAX = 400_000;
 
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
@@ -41,6 +43,7 @@ public final class Run {
      *
      * @param addresses of the members
      * @param prefix of every key; no other keys begin with it
+     * @param operationsMax the run ends early after about this many
      */
     public record Settings(
             List<String> addresses,
@@ -49,24 +52,54 @@ public final class Run {
             int keys,
             Duration time,
             Model model,
-            long seed) {}
+            long seed,
+            Load load,
+            int operationsMax) {
+
+        /** With normal load, and as many operations as fit into memory. */
+        public Settings(
+                List<String> addresses,
+                String prefix,
+                int clients,
+                int keys,
+                Duration time,
+                Model model,
+                long seed) {
+            this(addresses, prefix, clients, keys, time, model, seed, Load.NORMAL, OPERATIONS_MAX);
+        }
+
+        /** Those of one of several {@link Rounds}, with keys of its own. */
+        Settings ofRound(int round, Duration left) {
+            return new Settings(
+                    addresses,
+                    prefix + round + "/",
+                    clients,
+                    keys,
+                    left,
+                    model,
+                    seed,
+                    load,
+                    operationsMax);
+        }
+    }
 
     private final Settings settings;
     private final KvClient client;
-    private final HistoryRecorder recorder = new HistoryRecorder();
-    private final long startNanos = System.nanoTime();
+    private final Recording recording = new Recording();
     private final Lists lists;
-    private final AtomicLong asked = new AtomicLong();
+    private final List<String> unread = new ArrayList<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private Map<String, Long> readsByNode = Map.of();
     private Optional<KvException> leftBehind = Optional.empty();
     private boolean hasReadLast;
+    private volatile boolean isFull;
+    private volatile Optional<Throwable> crash = Optional.empty();
 
     /**
      * @param client sends the requests that only the leader serves; the caller closes it
      */
     public Run(KvClient client, Settings settings) {
-        this.client = client;
+        this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         this.settings = settings;
         // Fewer lists than registers, so that several clients append to the same list.
         this.lists = new Lists(Math.max(1, settings.keys() / 2));
@@ -82,12 +115,17 @@ public final class Run {
 
     /** How many operations have begun. May be called from any thread. */
     public long soFar() {
-        return asked.get();
+        return recording.size();
     }
 
     /** How many reads each member answered. */
     public Map<String, Long> readsByNode() {
         return readsByNode;
+    }
+
+    /** The addresses of the members that failed the last reads, so that their data is unchecked. */
+    public List<String> unread() {
+        return List.copyOf(unread);
     }
 
     /** Why the keys could not be deleted; empty if they were. */
@@ -105,16 +143,13 @@ public final class Run {
         try (var members = new Members(client, settings.addresses(), System.nanoTime())) {
             var store = new Store(settings.prefix(), lease);
             load(members, store);
-            readLast(store);
+            hasReadLast = read(client, Draws.last(settings.keys(), lists), store);
+            readEachMember(members, store);
             readsByNode = store.readsByNode();
         } finally {
             remove(lease);
         }
-        return recorder.history();
-    }
-
-    private long sinceStart() {
-        return System.nanoTime() - startNanos;
+        return recording.history();
     }
 
     private void load(Members members, Store store) throws InterruptedException {
@@ -124,25 +159,50 @@ public final class Run {
         for (int number = 0; number < settings.clients(); number++) {
             var draws = new Draws(number, seeds.split(), settings.keys(), lists, settings.model());
             var caller =
-                    new Caller(
-                            number,
-                            settings.model(),
-                            client,
-                            members,
-                            store,
-                            recorder,
-                            this::sinceStart,
-                            draws);
-            threads.add(Thread.ofVirtual().start(() -> work(caller, end)));
+                    new Caller(number, settings.model(), client, members, store, recording, draws);
+            List<Runnable> exercises = exercises(number, store);
+            threads.add(
+                    Thread.ofVirtual()
+                            .uncaughtExceptionHandler((_, why) -> crash = Optional.of(why))
+                            .start(() -> work(caller, exercises, end)));
         }
-        for (Thread thread : threads) thread.join();
+        try (var flood = new Flood()) {
+            if (settings.load() == Load.OVERLOAD) {
+                flood.start(settings.addresses(), client.options(), store);
+            }
+            for (Thread thread : threads) thread.join();
+        }
     }
 
-    private void work(Caller caller, long end) {
+    /** What a client does in turn between its single requests. Each begins with another one. */
+    private List<Runnable> exercises(int number, Store store) {
+        int firstNumber = settings.clients() + 1 + number * Bursts.SIZE;
+        var bursts = new Bursts(firstNumber, client, store, recording, settings.load());
+        var locker = new Locker(number, client, store, recording);
+        List<Runnable> all =
+                Arrays.asList(
+                        bursts::pipeline,
+                        locker::takeTurn,
+                        bursts::createExactlyOnce,
+                        bursts::pipelineExactlyOnce);
+        Collections.rotate(all, -number);
+        return all;
+    }
+
+    private boolean goesOn(long end) {
+        if (System.nanoTime() - end >= 0 || stopped.getCount() == 0) return false;
+        if (recording.size() >= settings.operationsMax()) isFull = true;
+        return !isFull;
+    }
+
+    private void work(Caller caller, List<Runnable> exercises, long end) {
         try {
-            while (System.nanoTime() - end < 0
-                    && stopped.getCount() > 0
-                    && asked.incrementAndGet() <= OPERATIONS_MAX) {
+            for (int turn = 1; goesOn(end); turn++) {
+                if (turn % (settings.load().singleRequests() + 1) == 0) {
+                    exercises.getFirst().run();
+                    Collections.rotate(exercises, -1);
+                    continue;
+                }
                 boolean isDone = caller.next() instanceof Outcome.Ok;
                 if (!isDone && stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) return;
             }
@@ -153,19 +213,22 @@ public final class Run {
 
     /**
      * One more client reads all keys, so that the history also shows writes that no other client
-     * has read.
+     * has read. Returns whether all reads were answered.
      */
-    private void readLast(Store store) {
-        int number = settings.clients();
-        KvClient reading = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
-        for (Invocation read : Draws.last(settings.keys(), lists)) {
-            asked.incrementAndGet();
-            int id = recorder.invoked(sinceStart(), number, read);
-            Outcome outcome = store.take(reading, read);
-            recorder.completed(sinceStart(), id, outcome);
-            if (outcome instanceof Outcome.Fail) return;
+    private boolean read(KvClient from, List<Invocation> reads, Store store) {
+        for (Invocation read : reads) {
+            int id = recording.begin(settings.clients(), read);
+            if (recording.end(id, store.take(from, read)) instanceof Outcome.Fail) return false;
         }
-        hasReadLast = true;
+        return true;
+    }
+
+    /** A member that has lost its disk may lack what the others still have. */
+    private void readEachMember(Members members, Store store) {
+        for (int i = 0; i < members.size(); i++) {
+            boolean isRead = read(members.forLastReads(i), Draws.ranges(), store);
+            if (!isRead) unread.add(settings.addresses().get(i));
+        }
     }
 
     /**
@@ -173,16 +236,23 @@ public final class Run {
      * it; empty if it does not.
      */
     public Optional<String> weakness(History seen) {
-        boolean hasWritten =
-                seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());
-        if (!hasWritten) return Optional.of("no write was acknowledged");
+        if (crash.isPresent()) return Optional.of("a client ended with " + crash.get());
+        Optional<String> ofHistory = weaknessOf(seen);
+        if (ofHistory.isPresent()) return ofHistory;
         if (!hasReadLast) return Optional.of("the last reads failed, which show lost writes");
         return Optional.empty();
     }
 
+    /** The same as far as a history alone shows it. */
+    public static Optional<String> weaknessOf(History seen) {
+        boolean hasWritten =
+                seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());
+        return hasWritten ? Optional.empty() : Optional.of("no write was acknowledged");
+    }
+
     /** Whether the clients stopped before the time was over, at the most operations of a run. */
     public boolean isFull() {
-        return asked.get() > OPERATIONS_MAX;
+        return isFull;
     }
 
     /**
@@ -192,6 +262,8 @@ public final class Run {
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
+            // Places in the queue of the lock have leases of their own.
+            client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + Locker.LOCK)));
         } catch (KvException why) {
             leftBehind = Optional.of(why);
         }

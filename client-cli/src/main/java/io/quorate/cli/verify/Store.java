@@ -8,6 +8,7 @@ import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
+import io.quorate.client.PutResult;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.RangeResult;
 import io.quorate.client.Txn;
@@ -56,10 +57,10 @@ final class Store {
     Outcome take(Kv kv, Invocation invocation) {
         try {
             return switch (invocation) {
-                case Invocation.Get get -> get(kv, get);
+                case Invocation.Get get -> found(kv.get(key(get.key())));
                 case Invocation.Put put -> put(kv, put);
                 case Invocation.Delete delete -> delete(kv, delete);
-                case Invocation.PutIf putIf -> putIf(kv, putIf);
+                case Invocation.PutIf putIf -> stored(kv.txn(txn(putIf)));
                 case Invocation.Range range -> range(kv, range);
                 case Invocation.ReadList read -> readList(kv, read);
                 case Invocation.Append append -> append(kv, append);
@@ -73,14 +74,14 @@ final class Store {
     }
 
     /** An operation that was done but whose answer is lost counts as unknown. */
-    private static Outcome outcome(Invocation invocation, KvException why) {
+    static Outcome outcome(Invocation invocation, KvException why) {
         return switch (why.outcome()) {
             case NOT_DONE -> new Outcome.Fail();
             case DONE, UNKNOWN -> invocation.isRead() ? new Outcome.Fail() : new Outcome.Unknown();
         };
     }
 
-    private Bytes key(String name) {
+    Bytes key(String name) {
         return Bytes.utf8(prefix + name);
     }
 
@@ -98,8 +99,7 @@ final class Store {
         return ok(response, header);
     }
 
-    private Outcome get(Kv kv, Invocation.Get get) {
-        GetResult result = kv.get(key(get.key()));
+    Outcome found(GetResult result) {
         Response response =
                 result.kv()
                         .<Response>map(
@@ -111,8 +111,16 @@ final class Store {
     }
 
     private Outcome put(Kv kv, Invocation.Put put) {
-        Header header = kv.put(key(put.key()), Bytes.utf8(put.value()), lease).header();
-        return ok(new Response.Stored(), header);
+        return stored(kv.put(key(put.key()), Bytes.utf8(put.value()), lease));
+    }
+
+    static Outcome stored(PutResult result) {
+        return ok(new Response.Stored(), result.header());
+    }
+
+    static Outcome stored(TxnResult result) {
+        Response response = result.succeeded() ? new Response.Stored() : new Response.NotStored();
+        return ok(response, result.header());
     }
 
     private Outcome delete(Kv kv, Invocation.Delete delete) {
@@ -121,7 +129,7 @@ final class Store {
         return ok(response, result.header());
     }
 
-    private Outcome putIf(Kv kv, Invocation.PutIf putIf) {
+    Txn txn(Invocation.PutIf putIf) {
         Bytes key = key(putIf.key());
         Compare compare =
                 switch (putIf.condition()) {
@@ -130,17 +138,19 @@ final class Store {
                             Compare.unchangedSince(key, revision);
                     case Condition.HasValue(String value) -> Compare.holds(key, Bytes.utf8(value));
                 };
-        Txn.Put put = Txn.put(key, Bytes.utf8(putIf.value()), lease);
-        TxnResult result = kv.txn(Txn.when(compare).then(put));
-        Response response = result.succeeded() ? new Response.Stored() : new Response.NotStored();
-        return ok(response, result.header());
+        return Txn.when(compare).then(write(putIf.key(), putIf.value()));
+    }
+
+    Txn.Put write(String name, String value) {
+        return Txn.put(key(name), Bytes.utf8(value), lease);
     }
 
     private Outcome range(Kv kv, Invocation.Range range) {
         RangeResult result = kv.range(RangeQuery.between(key(range.start()), key(range.end())));
         List<Response.Pair> pairs = new ArrayList<>();
         for (KeyValue found : result.kvs()) {
-            String name = text(found.key()).substring(prefix.length());
+            String whole = text(found.key());
+            String name = whole.startsWith(prefix) ? whole.substring(prefix.length()) : whole;
             pairs.add(new Response.Pair(name, text(found.value()), found.modRevision()));
         }
         return read(new Response.Pairs(pairs), result.header());

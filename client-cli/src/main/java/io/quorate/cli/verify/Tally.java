@@ -4,6 +4,7 @@ import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Level;
 import io.quorate.verify.Operation;
+import io.quorate.verify.order.FenceOrder;
 
 import org.HdrHistogram.Histogram;
 
@@ -23,10 +24,11 @@ public record Tally(String kind, long ok, long fail, long unknown, Histogram lat
 
     private static final int DIGITS = 3;
 
-    /** The tallies of a history, by kind. */
+    /** The tallies of a history, by kind. They leave out writes that are meant to fail. */
     public static List<Tally> of(History history) {
         Map<String, List<Operation>> kinds = new TreeMap<>();
         for (Operation operation : history.operations()) {
+            if (FenceOrder.mustFail(operation)) continue;
             kinds.computeIfAbsent(kind(operation.invocation()), _ -> new ArrayList<>())
                     .add(operation);
         }

@@ -1,0 +1,20 @@
+package io.quorate.cli.verify;
+
+/** How hard a run presses the cluster. */
+public enum Load {
+    /** Only the clients' small requests. */
+    NORMAL(50),
+    /** A {@link Flood} besides, and every other write of the {@link Bursts} is large. */
+    OVERLOAD(2);
+
+    private final int singleRequests;
+
+    Load(int singleRequests) {
+        this.singleRequests = singleRequests;
+    }
+
+    /** How many single requests a client makes before it sends a burst or takes the lock. */
+    int singleRequests() {
+        return singleRequests;
+    }
+}

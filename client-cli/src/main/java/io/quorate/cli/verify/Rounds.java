@@ -1,0 +1,78 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.KvClient;
+import io.quorate.verify.History;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tests a cluster for any time in bounded memory. When the history of a {@link Run} is full, the
+ * checkers judge it, and a new run takes the rest of the time. One thread runs the rounds.
+ */
+public final class Rounds {
+
+    /** A shorter round might see too little to decide anything. */
+    private static final Duration TIME_MIN = Duration.ofSeconds(2);
+
+    /**
+     * The last round. All guarantees held in the earlier ones.
+     *
+     * @param number from 1
+     * @param earlierOperations how many operations the earlier rounds had
+     */
+    public record Last(
+            int number, long earlierOperations, Run run, History seen, List<Finding> findings) {}
+
+    private final KvClient client;
+    private final Run.Settings settings;
+    private Optional<Run> current = Optional.empty();
+    private long earlierOperations;
+    private volatile boolean isStopped;
+
+    /** The caller closes the client. */
+    public Rounds(KvClient client, Run.Settings settings) {
+        this.client = client;
+        this.settings = settings;
+    }
+
+    /** Ends the test early. May be called from any thread. */
+    public synchronized void stop() {
+        isStopped = true;
+        current.ifPresent(Run::stop);
+    }
+
+    /** How many operations have begun. May be called from any thread. */
+    public synchronized long soFar() {
+        return earlierOperations + current.map(Run::soFar).orElse(0L);
+    }
+
+    /**
+     * Runs until the clients have worked for the whole time, or until a round does not pass.
+     *
+     * @throws KvException if a round could not begin
+     */
+    public Last run() throws InterruptedException {
+        Duration left = settings.time();
+        for (int number = 1; ; number++) {
+            Run run = next(settings.ofRound(number, left));
+            long begun = System.nanoTime();
+            History seen = run.run();
+            left = left.minusNanos(System.nanoTime() - begun);
+            List<Finding> findings = Finding.of(seen, settings.model());
+            boolean passes = Finding.worst(findings).holds() && run.weakness(seen).isEmpty();
+            if (!passes || !run.isFull() || isStopped || left.compareTo(TIME_MIN) < 0) {
+                return new Last(number, earlierOperations, run, seen, findings);
+            }
+        }
+    }
+
+    private synchronized Run next(Run.Settings round) {
+        earlierOperations = soFar();
+        var run = new Run(client, round);
+        current = Optional.of(run);
+        if (isStopped) run.stop();
+        return run;
+    }
+}
