@@ -107,7 +107,10 @@ final class TxnText {
                     default ->
                             throw unreadable(
                                     statement,
-                                    "'" + statement.word(from + 2) + "' is not one of = != < >");
+                                    "'"
+                                            + statement.word(from + 2)
+                                            + "' is not one of = != < >: write the compare as "
+                                            + form);
                 };
         if (target.equals("value")) {
             return Compare.value(Keys.of(key), relation, statement.bytes(from + 3));
@@ -138,30 +141,28 @@ final class TxnText {
         String verb = statement.word(from);
         int words = statement.size() - from;
         boolean ofPrefix = words > 1 && statement.word(from + 1).equals("--prefix");
-        switch (verb) {
+        return switch (verb) {
             case "put" -> {
                 boolean leased = words >= 5 && statement.word(from + 1).equals("--lease");
                 demandWords(statement, from, leased ? 5 : 3);
                 int key = leased ? from + 3 : from + 1;
                 long lease = leased ? number(statement, from + 2) : 0;
-                return Txn.put(statement.bytes(key), statement.bytes(key + 1), lease);
+                yield Txn.put(statement.bytes(key), statement.bytes(key + 1), lease);
             }
             case "get" -> {
                 demandWords(statement, from, 2);
-                return Txn.read(Keys.of(statement.bytes(from + 1)));
+                yield Txn.read(Keys.of(statement.bytes(from + 1)));
             }
             case "delete" -> {
-                if (words == 2) return Txn.delete(Keys.of(statement.bytes(from + 1)));
+                if (words == 2) yield Txn.delete(Keys.of(statement.bytes(from + 1)));
                 demandWords(statement, from, 3);
-                return Txn.delete(keys(statement, from, ofPrefix));
+                yield Txn.delete(keys(statement, from, ofPrefix));
             }
-            case "range" -> {
-                return Txn.read(TxnRange.read(statement, from));
-            }
+            case "range" -> Txn.read(TxnRange.read(statement, from));
             default ->
                     throw unreadable(
                             statement, "'" + verb + "' is not one of put, get, delete, range");
-        }
+        };
     }
 
     private static Keys keys(TxnWords.Statement statement, int from, boolean ofPrefix) {

@@ -137,14 +137,18 @@ class TxnTextTest {
         unreadable(
                 "line 3: 'if' comes too late: the order is if, then, else",
                 "then\nput a b\nif absent(a)");
-        unreadable("line 1: '>=' is not one of = != < >", "if value(a) '>=' 1");
+        unreadable(
+                "line 1: '>=' is not one of = != < >: write the compare as value(KEY) = OPERAND",
+                "if value(a) '>=' 1");
         unreadable("line 1: 'x' is not a number", "if version(a) = x");
         unreadable("line 1: write the compare as value(KEY) = OPERAND", "if value(a) then put a b");
         unreadable(
                 "line 1: 'put' was not expected after 'a': quote words with spaces, and write"
                         + " several as absent(KEY); absent(KEY)",
                 "if absent(a) put a b");
-        unreadable("line 1: '==' is not one of = != < >", "if value(a) == 1 then put a b");
+        unreadable(
+                "line 1: '==' is not one of = != < >: write the compare as value(KEY) = OPERAND",
+                "if value(a) == 1 then put a b");
         unreadable(
                 "line 1: 'and' was not expected after '1': quote words with spaces, and write"
                         + " several as value(KEY) = OPERAND; value(KEY) = OPERAND",
