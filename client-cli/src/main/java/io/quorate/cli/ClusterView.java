@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
  */
 record ClusterView(MemberStatus best, boolean isLeader) {
 
-    private static final Comparator<MemberStatus> KNOWS_MORE =
+    static final Comparator<MemberStatus> KNOWS_MORE =
             Comparator.<MemberStatus>comparingInt(status -> status.role() == Role.LEADER ? 1 : 0)
                     .thenComparingLong(status -> status.header().term())
                     .thenComparingLong(MemberStatus::commitIndex);

@@ -16,7 +16,12 @@ final class CommandHint {
             Map.ofEntries(
                     entry("set", "put"),
                     entry("setex", "put --ttl"),
-                    entry("setnx", "txn"),
+                    entry("setnx", "put --if-absent"),
+                    entry("getset", "put --prev"),
+                    entry("mset", "put --file"),
+                    entry("mget", "get"),
+                    entry("incrby", "incr"),
+                    entry("decr", "incr KEY -1"),
                     entry("multi", "txn"),
                     entry("del", "delete"),
                     entry("rm", "delete"),
@@ -30,7 +35,7 @@ final class CommandHint {
                     entry("ttl", "lease ttl"),
                     entry("endpoint", "status"),
                     entry("info", "status"),
-                    entry("ping", "status"),
+                    entry("ping", "health"),
                     entry("members", "member list"),
                     entry("move-leader", "transfer-leader"),
                     entry("compaction", "compact"),
@@ -49,7 +54,7 @@ final class CommandHint {
      */
     static Optional<String> of(String typed, Collection<String> commands) {
         String elsewhere = ELSEWHERE.getOrDefault(typed, "");
-        if (commands.contains(elsewhere.split(" ")[0])) return Optional.of(elsewhere);
+        if (commands.contains(elsewhere.split(" ", 2)[0])) return Optional.of(elsewhere);
         int close = typed.length() < 6 ? 1 : 2;
         return commands.stream()
                 .filter(command -> !NEVER_GUESSED.contains(command))

@@ -1,34 +1,43 @@
 package io.quorate.cli;
 
+import io.quorate.client.Bytes;
 import io.quorate.client.DeleteResult;
+import io.quorate.client.Header;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 
 @Command(
         name = "delete",
         customSynopsis = {
-            "kvctl delete [OPTIONS] KEY",
+            "kvctl delete [OPTIONS] KEY...",
             "       kvctl delete [OPTIONS] --prefix PREFIX",
             "       kvctl delete [OPTIONS] --range START END"
         },
-        description = "Deletes a key, or all keys of a range.",
+        description = "Deletes a key, several keys, or all keys of a range.",
         footer = {
             "",
-            "If there is no such key, the exit code is 1. One change deletes at most 10,000 keys",
-            "with 2 MiB of values. A larger range is deleted in parts, each as one change. If that",
-            "ends early, kvctl says how many keys are deleted, and the exit code is 4.",
+            "If none of the keys exists, the exit code is 1. One change deletes at most 128 named",
+            "keys or 10,000 keys of a range, with 2 MiB of values. More are deleted in parts, each",
+            "as one change. If that ends early, kvctl says how many keys are deleted, and the exit",
+            "code is 4.",
             "",
             "Examples:",
             "  kvctl delete greeting",
+            "  kvctl delete host port          these two keys",
             "  kvctl delete --prefix user/     all keys that begin with user/",
             "  kvctl delete --range a m        all keys from a up to m, without m",
             "  kvctl delete -- -key            a key that begins with '-'"
@@ -37,11 +46,14 @@ final class DeleteCommand extends KvCommand {
 
     @Mixin private KeyOptions named;
 
+    @Parameters(index = "1..*", paramLabel = "KEY", description = "More keys.")
+    private List<String> more = List.of();
+
     @Mixin private FenceOption fence;
 
     @Option(
             names = "--atomic",
-            description = "Refuse a range that is too large for one change, and delete nothing.")
+            description = "Refuse what is too large for one change, and delete nothing.")
     private boolean isAtomic;
 
     @Override
@@ -52,6 +64,10 @@ final class DeleteCommand extends KvCommand {
     @Override
     int run(Kv store, Streams streams) throws IOException {
         Keys unwanted = named.keys();
+        if (unwanted instanceof Keys.One(Bytes first) && !more.isEmpty()) {
+            var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
+            return deleteAll(store, all.distinct().toList(), streams);
+        }
         DeleteResult result;
         try {
             result = store.delete(unwanted);
@@ -63,23 +79,28 @@ final class DeleteCommand extends KvCommand {
                 result = parts.run();
             } catch (KvException ended) {
                 if (parts.count() == 0) throw ended;
-                return partly(parts.count(), ended, streams);
+                return partly(parts.count() + " keys are deleted", ended, streams);
             }
         }
         return tell(unwanted, result, streams);
     }
 
-    private int partly(long count, KvException why, Streams streams) {
-        streams.err()
-                .println(
-                        wantsJson()
-                                ? Failures.partlyJson("delete", why, count + " keys are deleted")
-                                : "kvctl delete: "
-                                        + Failures.cause(why)
-                                        + "; "
-                                        + count
-                                        + " keys are deleted. Run the command again for the rest.");
-        return ExitCode.OUTCOME_UNKNOWN;
+    private int deleteAll(Kv store, List<Bytes> keys, Streams streams) throws IOException {
+        Keys first = Keys.of(keys.getFirst());
+        if (isAtomic) {
+            var deletes = keys.stream().map(Keys::of).<Txn.Operation>map(Txn::delete).toList();
+            TxnResult whole = store.txn(new Txn(List.of(), deletes, List.of()));
+            return tell(first, new DeleteResult(whole.header(), Writes.changed(whole)), streams);
+        }
+        var writes = new Writes(store);
+        try {
+            keys.forEach(writes::delete);
+            Header last = writes.flush().orElseThrow();
+            return tell(first, new DeleteResult(last, writes.count()), streams);
+        } catch (KvException ended) {
+            if (writes.count() == 0) throw ended;
+            return partly(writes.count() + " keys are deleted", ended, streams);
+        }
     }
 
     private int tell(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
@@ -88,13 +109,14 @@ final class DeleteCommand extends KvCommand {
             json.field("count", result.count());
             streams.line(json.header(result.header()).end().toString());
         } else if (result.deleted()) {
-            String count = unwanted instanceof Keys.One ? "" : " " + result.count() + " keys";
+            boolean isOne = unwanted instanceof Keys.One && more.isEmpty();
+            String count = isOne ? "" : " " + result.count() + " keys";
             streams.line("deleted" + count + ", revision " + result.header().revision());
         } else {
             streams.err()
                     .println(
                             "kvctl delete: not found: there was no "
-                                    + words(unwanted)
+                                    + (more.isEmpty() ? words(unwanted) : "key of these names")
                                     + "; nothing was changed.");
         }
         return result.deleted() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;

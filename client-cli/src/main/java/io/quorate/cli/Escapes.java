@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import java.util.HexFormat;
+
 /** The characters after a backslash in quoted text: a quote, a backslash, n, r, t or xNN. */
 final class Escapes {
 
@@ -39,11 +41,11 @@ final class Escapes {
     }
 
     private static Read hexadecimal(String text, int at) throws Unknown {
-        int end = Math.min(at + 2, text.length());
+        int end = at + 2;
         try {
-            int value = Integer.parseUnsignedInt(text.substring(at, end), 16);
+            int value = HexFormat.fromHexDigits(text, at, end);
             return new Read(Arguments.string(new byte[] {(byte) value}), end);
-        } catch (NumberFormatException none) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException none) {
             throw new Unknown("\\x is not followed by two hexadecimal digits");
         }
     }

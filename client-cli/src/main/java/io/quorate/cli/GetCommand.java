@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
 import io.quorate.client.GetResult;
+import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 
@@ -11,6 +13,8 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 @Command(
@@ -18,10 +22,12 @@ import java.util.Set;
         description = "Prints the value of a key, byte for byte, and then a newline.",
         footer = {
             "",
-            "If the key does not exist, the exit code is 1.",
+            "If a key does not exist, the exit code is 1. Several keys are read at one revision.",
+            "Each is printed on a line with a tab and its value, as 'kvctl range' does.",
             "",
             "Examples:",
             "  kvctl get greeting",
+            "  kvctl get host port                         two keys at one revision",
             "  kvctl get --raw picture > picture.png       no newline after the value",
             "  kvctl get -o json greeting                  with revisions, and who answered",
             "  kvctl get --consistency eventual greeting   what any one member has, at once",
@@ -32,8 +38,8 @@ import java.util.Set;
         })
 final class GetCommand extends KvCommand {
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    private String key;
+    @Parameters(arity = "1..*", paramLabel = "KEY", description = "The key, or several.")
+    private List<String> keys;
 
     @Option(names = "--raw", description = "Print no newline after the value.")
     private boolean raw;
@@ -51,26 +57,49 @@ final class GetCommand extends KvCommand {
 
     @Override
     int run(Kv store, Streams streams) throws IOException {
-        Bytes wanted = bytes(key);
-        GetResult result = store.get(wanted);
-        if (explain) streams.err().println(Receipt.words(result.header()));
-        if (wantsJson()) streams.line(json(result));
-        if (result.kv().isEmpty()) {
-            if (!wantsJson()) streams.err().println(notFound("get", wanted, result));
-            return ExitCode.NOT_FOUND_OR_REFUSED;
+        if (isSeveral()) refuse("with several keys", "--raw");
+        List<Bytes> wanted = keys.stream().map(Subcommand::bytes).toList();
+        GetResult first = store.get(wanted.getFirst());
+        if (explain) streams.err().println(Receipt.words(first.header()));
+        boolean hasAll = show(wanted.getFirst(), first, streams);
+        for (Bytes key : wanted.subList(1, wanted.size())) {
+            hasAll &= show(key, asOf(first.header(), key), streams);
         }
-        if (!wantsJson()) print(result.kv().get(), streams);
-        return ExitCode.DONE;
+        return hasAll ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private boolean isSeveral() {
+        return keys.size() > 1;
+    }
+
+    /** Reads a key in the state that an earlier read has shown. Revision 0 has no keys. */
+    private GetResult asOf(Header earlier, Bytes key) {
+        if (earlier.revision() == 0) return new GetResult(earlier, Optional.empty());
+        var then = client().options().withConsistency(Consistency.atRevision(earlier.revision()));
+        return client().with(then).get(key);
+    }
+
+    /** Returns whether the key exists. */
+    private boolean show(Bytes key, GetResult result, Streams streams) throws IOException {
+        if (wantsJson()) streams.line(json(key, result));
+        else if (result.kv().isPresent()) print(result.kv().get(), streams);
+        else streams.err().println(notFound("get", key, result));
+        return result.kv().isPresent();
     }
 
     private void print(KeyValue kv, Streams streams) throws IOException {
+        if (isSeveral()) {
+            streams.line(Text.escaped(kv.key()) + "\t" + Text.escaped(kv.value()));
+            return;
+        }
         streams.write(kv.value().toArray());
         if (!raw) streams.write(new byte[] {'\n'});
     }
 
-    private static String json(GetResult result) {
+    private String json(Bytes key, GetResult result) {
         var json = new Json().object().field("found", result.kv().isPresent());
         result.kv().ifPresent(json::fields);
+        if (result.kv().isEmpty() && isSeveral()) json.field("key", key);
         return json.header(result.header()).end().toString();
     }
 

@@ -6,10 +6,12 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Transport;
 
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The options that every subcommand takes. Each has a {@code KVCTL_} environment variable. */
@@ -76,6 +79,15 @@ final class Globals {
                     "The client addresses of the members, each host:port. You need not name all"
                             + " members. Default: ${DEFAULT-VALUE}")
     private List<String> endpoints;
+
+    @Option(
+            names = "--context",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description =
+                    "Take the endpoints, keyspace and timeout from the section [NAME] of"
+                            + " ~/.config/quorate/contexts.")
+    private Optional<String> context;
 
     @Option(
             names = "--timeout",
@@ -144,16 +156,54 @@ final class Globals {
         String all = " " + String.join(" ", args) + " ";
         boolean isJson =
                 JSON_ASKED.matcher(all).find()
-                        || environment.getOrDefault("KVCTL_OUTPUT", "").equals("json")
+                        || (environment.getOrDefault("KVCTL_OUTPUT", "").equals("json")
                                 && !all.contains(" -o")
-                                && !all.contains(" --output");
+                                && !all.contains(" --output"));
         return isJson ? Format.json : Format.text;
+    }
+
+    /**
+     * Takes the settings of the context, if the command asks a cluster. Options win over a context.
+     * A named context wins over variables, and these win over the default context.
+     */
+    void enterContext(ParseResult parsed, Streams streams) {
+        List<CommandLine> commands = parsed.asCommandLineList();
+        CommandLine last = commands.getLast();
+        boolean asks =
+                last.getCommand() instanceof SharedOption.User user
+                        && user.uses().contains(SharedOption.ENDPOINTS);
+        if (!asks || commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) return;
+        if (context.isPresent() && streams.in() instanceof Shell.NoInput) {
+            throw new ParameterException(last, "a shell has one context: name it before 'shell'");
+        }
+        Predicate<String> isOpen = option -> !winsOverContext(option, commands, streams);
+        if (context.isEmpty() && !isOpen.test("--endpoints")) return;
+        try {
+            Contexts.find(context, streams.environment()).ifPresent(found -> enter(found, isOpen));
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(last, wrong.getMessage(), wrong);
+        }
+    }
+
+    private boolean winsOverContext(String option, List<CommandLine> commands, Streams streams) {
+        for (CommandLine command : commands) {
+            if (command.getParseResult().hasMatchedOption(option)) return true;
+        }
+        String variable = Kvctl.variable(commands.getFirst().getCommandSpec().findOption(option));
+        return context.isEmpty() && !streams.environment().getOrDefault(variable, "").isEmpty();
+    }
+
+    private void enter(Contexts.Context found, Predicate<String> isOpen) {
+        if (isOpen.test("--endpoints")) endpoints = found.endpoints();
+        if (isOpen.test("--keyspace")) keyspace = found.keyspace().orElse(keyspace);
+        if (isOpen.test("--timeout")) timeout = found.timeout().orElse(timeout);
     }
 
     /** The options as environment variables. They are the defaults of commands in the shell. */
     Map<String, String> environment() {
         Map<String, String> all = new TreeMap<>();
         all.put("KVCTL_ENDPOINTS", String.join(",", endpoints));
+        all.put("KVCTL_CONTEXT", ""); // Its settings are in the other variables by now.
         all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);

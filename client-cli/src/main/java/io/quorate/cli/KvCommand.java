@@ -16,6 +16,8 @@ abstract class KvCommand extends Subcommand {
 
     @Mixin private SessionFile session;
 
+    private KvClient client;
+
     /**
      * Does the command's work.
      *
@@ -33,9 +35,29 @@ abstract class KvCommand extends Subcommand {
         return client;
     }
 
+    /** While the command runs: the client outside the session, for what a session cannot ask. */
+    final KvClient client() {
+        return client;
+    }
+
+    /**
+     * Says that only a part of the command was done.
+     *
+     * @param done that part, in words
+     * @return the exit code
+     */
+    final int partly(String done, KvException why, Streams streams) {
+        String verb = spec().name();
+        String text =
+                "kvctl %s: %s; %s. Run the command again for the rest."
+                        .formatted(verb, Failures.cause(why), done);
+        streams.err().println(wantsJson() ? Failures.partlyJson(verb, why, done) : text);
+        return ExitCode.OUTCOME_UNKNOWN;
+    }
+
     @Override
     final int run(KvClient plain, Streams streams) throws IOException {
-        KvClient client = prepared(plain);
+        client = prepared(plain);
         if (!session.isNamed()) {
             if (session.hasGuarantees()) throw usage("--guarantees needs --session FILE");
             return run((Kv) client, streams);

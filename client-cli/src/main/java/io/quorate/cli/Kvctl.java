@@ -50,7 +50,12 @@ import java.util.stream.Stream;
             "",
             "These environment variables set the defaults of the options that commands share:",
             "KVCTL_ENDPOINTS, KVCTL_TIMEOUT, KVCTL_OUTPUT, KVCTL_KEYSPACE, KVCTL_CONSISTENCY,",
-            "KVCTL_REVISION, KVCTL_MAX_STALENESS.",
+            "KVCTL_REVISION, KVCTL_MAX_STALENESS, KVCTL_CONTEXT.",
+            "",
+            "The file ~/.config/quorate/contexts names clusters, for --context. The context",
+            "[default] applies if you name neither a context nor endpoints:",
+            "  [prod]",
+            "  endpoints = 10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101",
             "",
             "Exit codes:",
             "    0  The command is done.",
@@ -59,7 +64,7 @@ import java.util.stream.Stream;
             "    3  No member could be reached, or none could serve the command.",
             "    4  The outcome of a write is unknown: it may have taken effect, or may still.",
             "    5  Standard input, standard output or a file failed.",
-            "    6  A compare of a transaction did not hold.",
+            "    6  A compare of a transaction, or the condition of a put, did not hold.",
             "    7  'verify' found that the cluster broke a guarantee.",
             "    8  'verify' could not decide.",
             "    9  'lock' or 'elect' lost the lock or the leadership.",
@@ -147,6 +152,7 @@ public final class Kvctl implements Callable<Integer> {
         all.put("put", PutCommand::new);
         all.put("get", GetCommand::new);
         all.put("delete", DeleteCommand::new);
+        all.put("incr", IncrCommand::new);
         all.put("range", RangeCommand::new);
         all.put("watch", WatchCommand::new);
         all.put("session", SessionCommand::new);
@@ -157,6 +163,7 @@ public final class Kvctl implements Callable<Integer> {
         all.put("lock", LockCommand::new);
         all.put("elect", ElectCommand::new);
         all.put("status", StatusCommand::new);
+        all.put("health", HealthCommand::new);
         all.put("top", TopCommand::new);
         all.put("member", MemberCommand::new);
         all.put("transfer-leader", TransferLeaderCommand::new);
@@ -239,6 +246,7 @@ public final class Kvctl implements Callable<Integer> {
                 .setExecutionStrategy(
                         parsed -> {
                             SharedOption.check(parsed);
+                            kvctl.globals().enterContext(parsed, streams);
                             return new CommandLine.RunLast().execute(parsed);
                         })
                 .setParameterExceptionHandler(

@@ -17,10 +17,15 @@ final class SavedText {
      * @throws IOException if it is UTF-16
      */
     static byte[] withoutMark(byte[] text) throws IOException {
+        return withoutMark("standard input", text);
+    }
+
+    /** The same for text that does not come from standard input, but from a file of this name. */
+    static byte[] withoutMark(String name, byte[] text) throws IOException {
         if (text.length < 2) return text;
         boolean isMarked = (text[0] & 0xFF) + (text[1] & 0xFF) == 0xFF + 0xFE;
         if (isMarked || text[0] == 0 || text[1] == 0) {
-            throw new IOException("standard input is UTF-16; save it as UTF-8");
+            throw new IOException(name + " is UTF-16; save it as UTF-8");
         }
         boolean begins = text.length >= 3 && Arrays.equals(text, 0, 3, MARK, 0, 3);
         return begins ? Arrays.copyOfRange(text, 3, text.length) : text;

@@ -16,11 +16,12 @@ import java.util.TreeSet;
  * somebody who writes 'delete --revision 2 k' does not mean the key of today.
  *
  * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
- * {@code --endpoints} and {@code --timeout} are allowed everywhere, and {@code -o} before the
- * command's name, because scripts add them to every command and they mislead nobody.
+ * {@code --endpoints}, {@code --context} and {@code --timeout} are allowed everywhere, and {@code
+ * -o} before the command's name, because scripts add them to every command and they mislead nobody.
  */
 enum SharedOption {
     ENDPOINTS,
+    CONTEXT,
     TIMEOUT,
     OUTPUT,
     KEYSPACE,
@@ -40,7 +41,7 @@ enum SharedOption {
 
     /** The options that every request to a member uses, and more. */
     static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all = EnumSet.of(ENDPOINTS, TIMEOUT, OUTPUT);
+        var all = EnumSet.of(ENDPOINTS, CONTEXT, TIMEOUT, OUTPUT);
         all.addAll(List.of(more));
         return all;
     }
@@ -64,6 +65,7 @@ enum SharedOption {
             last.matchedOptions().forEach(option -> given.add(option.longestName()));
         }
         given.remove(ENDPOINTS.flag());
+        given.remove(CONTEXT.flag());
         given.remove(TIMEOUT.flag());
         CommandSpec command = last.commandSpec();
         if (last.isUsageHelpRequested() || !(command.userObject() instanceof User user)) return;

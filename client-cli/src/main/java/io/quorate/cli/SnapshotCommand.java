@@ -2,7 +2,6 @@ package io.quorate.cli;
 
 import io.quorate.cli.SavedSnapshot.SavedFile;
 import io.quorate.client.Bytes;
-import io.quorate.client.Consistency;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
@@ -15,6 +14,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -48,6 +48,10 @@ import java.util.concurrent.CompletionException;
             "        read FILE.",
             "status  checks every byte of FILE and prints which revision it holds.",
             "",
+            "With '-' as FILE, save writes the backup to standard output and its report to",
+            "standard error, and status reads standard input. Keep the output only after exit",
+            "code 0.",
+            "",
             "To restore a backup, start each member of a new cluster with 'kvd --restore-from",
             "FILE' and an empty data directory.",
             "",
@@ -55,6 +59,7 @@ import java.util.concurrent.CompletionException;
             "",
             "Examples:",
             "  kvctl snapshot save backup.qs",
+            "  kvctl snapshot save - | gzip > backup.qs.gz",
             "  kvctl snapshot status backup.qs -o json"
         })
 final class SnapshotCommand extends Subcommand {
@@ -99,7 +104,7 @@ final class SnapshotCommand extends Subcommand {
     int run(KvClient client, Streams streams) throws IOException {
         if (wantsUpToDate && action == Action.status) throw usage("only 'save' takes --up-to-date");
         return switch (action) {
-            case save -> save(client, streams);
+            case save -> isStream() ? stream(client, streams) : save(client, streams);
             case status -> status(streams);
         };
     }
@@ -126,6 +131,16 @@ final class SnapshotCommand extends Subcommand {
         }
     }
 
+    private boolean isStream() {
+        return file.toString().equals("-");
+    }
+
+    private int stream(KvClient client, Streams streams) throws IOException {
+        if (streams.outIsTerminal())
+            throw usage("a backup is not text: send it to a file or a pipe");
+        return save(client, Optional.empty(), streams);
+    }
+
     private int save(KvClient client, Streams streams) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return refuse("FILE_EXISTS", "the file " + file + " exists already", streams);
@@ -135,16 +150,21 @@ final class SnapshotCommand extends Subcommand {
             Files.createFile(draft, PosixFilePermissions.asFileAttribute(MINE));
         } catch (IOException nowhere) {
             throw new IOException(
-                    file + " cannot be created: " + FileProblem.why(nowhere), nowhere);
+                    file
+                            + " cannot be created: "
+                            + FileProblem.why(nowhere)
+                            + "; nothing was saved",
+                    nowhere);
         }
         try {
-            return save(client, draft, streams);
+            return save(client, Optional.of(draft), streams);
         } finally {
             Files.deleteIfExists(draft);
         }
     }
 
-    private int save(KvClient client, Path draft, Streams streams) throws IOException {
+    /** Without a draft, the backup goes to standard output. */
+    private int save(KvClient client, Optional<Path> draft, Streams streams) throws IOException {
         Taken taken = take(client);
         try {
             return save(taken, draft, streams);
@@ -153,31 +173,45 @@ final class SnapshotCommand extends Subcommand {
         }
     }
 
-    private int save(Taken taken, Path draft, Streams streams) throws IOException {
+    private int save(Taken taken, Optional<Path> draft, Streams streams) throws IOException {
         if (!taken.isUpToDate() && wantsUpToDate) {
             return refuse("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
         }
-        byte[] manifest = taken.manifest();
-        SavedSnapshot snapshot = SavedSnapshot.of(manifest);
-        try (var channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-            OutputStream out = Channels.newOutputStream(channel);
-            SavedSnapshot.writeHead(out, manifest);
-            for (int i = 0; i < snapshot.files().size(); i++) {
-                copy(taken, i, snapshot.files().get(i), out);
-            }
-            channel.force(true);
-        }
+        SavedSnapshot snapshot = SavedSnapshot.of(taken.manifest());
         try {
-            Files.move(draft, file);
+            if (draft.isPresent()) writeFile(taken, snapshot, draft.get());
+            else write(taken, snapshot, streams.out());
         } catch (FileAlreadyExistsException another) {
             return refuse(
                     "FILE_EXISTS",
                     "another process has created the file " + file + " meanwhile",
                     streams);
+        } catch (IOException failed) {
+            String result = isStream() ? "; the output is no backup" : "; nothing was saved";
+            throw new IOException(FileProblem.words(failed) + result, failed);
         }
-        tell(streams, snapshot, "saved", Optional.of(taken.isUpToDate()));
+        String report = report(snapshot, "saved", Optional.of(taken.isUpToDate()));
+        if (isStream()) streams.err().println(report);
+        else streams.line(report);
         if (!taken.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
         return ExitCode.DONE;
+    }
+
+    private void writeFile(Taken taken, SavedSnapshot snapshot, Path draft) throws IOException {
+        try (var channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            write(taken, snapshot, Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+        Files.move(draft, file);
+    }
+
+    private static void write(Taken taken, SavedSnapshot snapshot, OutputStream out)
+            throws IOException {
+        SavedSnapshot.writeHead(out, taken.manifest());
+        for (int i = 0; i < snapshot.files().size(); i++) {
+            copy(taken, i, snapshot.files().get(i), out);
+        }
+        out.flush();
     }
 
     /**
@@ -215,13 +249,8 @@ final class SnapshotCommand extends Subcommand {
 
     /** A revision that includes all acknowledged writes; empty if no majority confirms one. */
     private static OptionalLong acknowledged(KvClient client) {
-        var latest =
-                client.with(
-                        client.options()
-                                .withConsistency(Consistency.LINEARIZABLE)
-                                .withKeyspace("default"));
         try {
-            return OptionalLong.of(latest.get(Bytes.utf8("any")).header().revision());
+            return OptionalLong.of(Health.confirmedRevision(client));
         } catch (KvException unconfirmed) {
             return OptionalLong.empty();
         }
@@ -250,7 +279,7 @@ final class SnapshotCommand extends Subcommand {
             throw new SavedSnapshot.NotSound(
                     "the file "
                             + from.name()
-                            + " arrived damaged; nothing was saved, so try again");
+                            + " arrived damaged from the member, so try again later");
         }
     }
 
@@ -264,9 +293,10 @@ final class SnapshotCommand extends Subcommand {
     }
 
     private int status(Streams streams) throws IOException {
-        FileProblem.checkIsNoDirectory(file);
-        try (var in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-            tell(streams, SavedSnapshot.check(in), "sound", Optional.empty());
+        if (!isStream()) FileProblem.checkIsNoDirectory(file);
+        try (InputStream in = isStream() ? streams.in() : Files.newInputStream(file)) {
+            SavedSnapshot checked = SavedSnapshot.check(new BufferedInputStream(in, 1 << 20));
+            streams.line(report(checked, "sound", Optional.empty()));
             return ExitCode.DONE;
         } catch (SavedSnapshot.NotSound why) {
             return refuse("NOT_SOUND", file + ": " + why.getMessage(), streams);
@@ -276,14 +306,11 @@ final class SnapshotCommand extends Subcommand {
     }
 
     private int refuse(String reason, String why, Streams streams) {
-        String text = "kvctl snapshot: " + why + ".";
-        streams.err().println(wantsJson() ? Failures.json("snapshot", reason, why) : text);
+        complain(reason, why, streams);
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    private void tell(
-            Streams streams, SavedSnapshot snapshot, String word, Optional<Boolean> isUpToDate)
-            throws IOException {
+    private String report(SavedSnapshot snapshot, String word, Optional<Boolean> isUpToDate) {
         if (wantsJson()) {
             var json =
                     new Json()
@@ -295,21 +322,19 @@ final class SnapshotCommand extends Subcommand {
                             .field("bytes", snapshot.bytes())
                             .field("files", (long) snapshot.files().size());
             isUpToDate.ifPresent(isIt -> json.field("up_to_date", isIt));
-            streams.line(json.end().toString());
-            return;
+            return json.end().toString();
         }
-        streams.line(
-                word
-                        + ", revision "
-                        + snapshot.revision()
-                        + ", entry "
-                        + snapshot.index()
-                        + " of term "
-                        + snapshot.term()
-                        + ", "
-                        + snapshot.bytes()
-                        + " bytes in "
-                        + snapshot.files().size()
-                        + " files");
+        return word
+                + ", revision "
+                + snapshot.revision()
+                + ", entry "
+                + snapshot.index()
+                + " of term "
+                + snapshot.term()
+                + ", "
+                + snapshot.bytes()
+                + " bytes in "
+                + snapshot.files().size()
+                + " files";
     }
 }

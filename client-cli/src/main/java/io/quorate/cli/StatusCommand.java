@@ -7,9 +7,11 @@ import io.quorate.client.MemberStatus.Peer;
 import io.quorate.client.MemberStatus.Role;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Optional;
 
 @Command(
         name = "status",
@@ -30,11 +32,23 @@ import java.util.Locale;
         })
 final class StatusCommand extends Subcommand {
 
+    @Option(
+            names = "--check",
+            description = "End with exit code 3 unless a majority confirms a leader.")
+    private boolean checks;
+
     @Override
     int run(KvClient client, Streams streams) throws IOException {
+        Optional<Health> health =
+                checks ? Optional.of(Health.of(client, globals().endpoints())) : Optional.empty();
         Roll roll = Roll.call(client, globals().endpoints());
         if (wantsJson()) streams.line(json(roll));
         else table(roll).print(streams);
+        if (health.isPresent() && !health.get().serves()) {
+            streams.flush();
+            complain("UNAVAILABLE", health.get().words(), streams);
+            return ExitCode.UNREACHABLE;
+        }
         if (roll.anyAnswered()) return ExitCode.DONE;
         if (!wantsJson()) {
             streams.err()

@@ -84,6 +84,12 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
         }
     }
 
+    /** Says on standard error why kvctl itself gave up, in the format that was asked for. */
+    final void complain(String reason, String why, Streams streams) {
+        String text = "kvctl " + spec.name() + ": " + why + ".";
+        streams.err().println(wantsJson() ? Failures.json(spec.name(), reason, why) : text);
+    }
+
     /** Whether a shared option is on the command line, before or after the command's name. */
     final boolean isGiven(String option) {
         for (CommandSpec each = spec; each != null; each = each.parent()) {

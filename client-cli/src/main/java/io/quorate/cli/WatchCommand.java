@@ -164,8 +164,7 @@ final class WatchCommand extends Subcommand {
 
     private int tooLate(Streams streams) {
         String why = missing + " of " + count.orElseThrow() + " changes did not come in time";
-        String text = "kvctl watch: " + why + ".";
-        streams.err().println(wantsJson() ? Failures.json("watch", "DEADLINE_PASSED", why) : text);
+        complain("DEADLINE_PASSED", why, streams);
         return ExitCode.UNREACHABLE;
     }
 

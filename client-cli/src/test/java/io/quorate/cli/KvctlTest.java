@@ -204,7 +204,8 @@ final class KvctlTest {
         assertUsage("a port is 1 to 65535", "get", "k", "--endpoints", "h:65536");
         assertUsage("not host:port", "get", "k", "--endpoints", "h");
         assertUsage("Missing required parameter: 'KEY'", "get");
-        assertUsage("'b' is one argument too many", "get", "a", "b");
+        assertUsage("'c' is one argument too many", "put", "a", "b", "c");
+        assertUsage("Missing required parameter: 'VALUE'", "put", "a");
         assertUsage("there is no option '--bogus'", "get", "--bogus", "a");
         assertUsage("there is no command 'gett'; did you mean 'get'?", "gett", "a");
         assertUsage("expected one of [put, get, load]", "bench", "all");

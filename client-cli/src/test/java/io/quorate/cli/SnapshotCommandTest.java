@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.fake.Behaviour;
@@ -18,7 +19,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code kvctl snapshot save}: whether what is saved has all that was acknowledged. */
 final class SnapshotCommandTest {
@@ -104,7 +107,9 @@ final class SnapshotCommandTest {
                         nowhere.toString());
         assertEquals(5, failed.code());
         assertEquals(
-                "kvctl snapshot: " + nowhere + " cannot be created: there is no such directory.\n",
+                "kvctl snapshot: "
+                        + nowhere
+                        + " cannot be created: there is no such directory; nothing was saved.\n",
                 failed.err());
         assertEquals(0, cluster.member(1).asked());
     }
@@ -160,5 +165,32 @@ final class SnapshotCommandTest {
         try (var left = Files.list(directory)) {
             assertEquals(0, left.count());
         }
+    }
+
+    @Test
+    void aDashMeansTheStandardStreams() {
+        cluster.snapshotContent = new byte[] {1, 2, 3};
+        var environment = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
+        Ran saved = Ran.with(environment, new byte[0], "snapshot", "save", "-");
+        assertEquals(0, saved.code(), saved.err());
+        assertTrue(saved.err().startsWith("saved, revision "), saved.err());
+        Ran checked = Ran.with(environment, saved.outBytes(), "snapshot", "status", "-");
+        assertEquals(saved.err().replace("saved", "sound"), checked.out(), checked.err());
+        assertEquals(2, Ran.onTerminal(environment, "snapshot", "save", "-").code());
+
+        cluster.snapshotsArriveDamaged = true;
+        Ran failed = Ran.with(environment, new byte[0], "snapshot", "save", "-");
+        assertEquals(5, failed.code());
+        assertTrue(failed.err().endsWith("the output is no backup.\n"), failed.err());
+        assertEquals(0, cluster.snapshotsHeld.get());
+    }
+
+    @Test
+    void twoSavesToOneFileShareNoDraft() {
+        assertNotEquals(Draft.of(file()), Draft.of(file()));
+        cluster.snapshotContent = new byte[2 << 20];
+        var other = CompletableFuture.supplyAsync(this::save);
+        for (Ran ran : List.of(save(), other.join())) assertTrue(ran.code() <= 1, ran.err());
+        assertEquals(0, Ran.kvctl("snapshot", "status", file().toString()).code());
     }
 }

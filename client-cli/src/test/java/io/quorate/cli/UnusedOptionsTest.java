@@ -40,6 +40,7 @@ final class UnusedOptionsTest {
         example("put", "k v");
         example("get", "k");
         example("delete", "k", "--prefix k");
+        example("incr", "k");
         example("range", "a b", "--count a b");
         example("watch", "k");
         example("session", "show TOKEN", "merge TOKEN TOKEN");
@@ -58,6 +59,7 @@ final class UnusedOptionsTest {
         example("lock", "k", "k true");
         example("elect", "k v", "--listen k", "--listen --once k");
         example("status", "");
+        example("health", "");
         example("top", "--count 1");
         example("member list", "");
         example("member add", "n4=10.0.0.4:7201");
@@ -81,6 +83,15 @@ final class UnusedOptionsTest {
 
     /** 'verify' looks for all members before it asks for a key, and here it finds none. */
     private static final Set<String> SEEN_LATER = Set.of("verify --keyspace");
+
+    /**
+     * For each option, a value that passes the parser and fails where it is used, and the message.
+     */
+    private static final Map<String, List<String>> REFUSED_VALUES =
+            Map.of(
+                    "--endpoints", List.of("noport", "not host:port"),
+                    "--timeout", List.of("0s", "a timeout is from"),
+                    "--context", List.of("none", "there is no context"));
 
     private static void example(String command, String... arguments) {
         EXAMPLES.put(command, List.of(arguments));
@@ -111,7 +122,7 @@ final class UnusedOptionsTest {
         List<String> all = new ArrayList<>();
         all.addAll(List.of(command.split(" ")));
         all.addAll(List.of(more));
-        for (String word : example.split(" ")) {
+        for (String word : example.split(" ", -1)) {
             if (word.isEmpty()) continue;
             all.add(
                     switch (word) {
@@ -154,6 +165,32 @@ final class UnusedOptionsTest {
                     }
                 });
         assertEquals("", String.join("\n", ignored));
+    }
+
+    /** Every command takes these options. Those that list them give them to their client. */
+    @Test
+    void theOptionsThatNameTheClusterReachTheClient() {
+        CommandLine whole = Kvctl.whole(Ran.streams());
+        EXAMPLES.forEach(
+                (command, examples) -> {
+                    CommandLine listing = whole;
+                    for (String name : command.split(" ", -1)) {
+                        listing = listing.getSubcommands().get(name);
+                    }
+                    for (var option : REFUSED_VALUES.entrySet()) {
+                        if (listing.getCommandSpec().findOption(option.getKey()).hidden()) continue;
+                        Ran ran =
+                                kvctl(
+                                                command,
+                                                examples.getFirst(),
+                                                option.getKey(),
+                                                option.getValue().getFirst())
+                                        .ran();
+                        assertTrue(
+                                ran.err().contains(option.getValue().getLast()),
+                                command + ": " + ran.err());
+                    }
+                });
     }
 
     @Test

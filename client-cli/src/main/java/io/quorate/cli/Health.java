@@ -1,0 +1,76 @@
+package io.quorate.cli;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.core.Reason;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a cluster serves its clients, and what is wrong with its members.
+ *
+ * @param serves whether a majority has confirmed a leader
+ * @param leader its id; empty if no member knows one
+ * @param problems in words
+ */
+record Health(boolean serves, String leader, List<String> problems) {
+
+    /**
+     * Asks for a linearizable read first. It waits for an election that is under way, and it
+     * unmasks a leader that has lost its majority.
+     */
+    static Health of(KvClient client, List<String> endpoints) {
+        List<String> problems = new ArrayList<>();
+        try {
+            confirmedRevision(client);
+        } catch (KvException why) {
+            if (why.reason() == Reason.CANCELLED) throw why;
+            problems.add(Failures.cause(why));
+        }
+        List<MemberStatus> statuses = Roll.call(client, endpoints).statuses();
+        Optional<MemberStatus> best = statuses.stream().max(ClusterView.KNOWS_MORE);
+        String leader = best.map(MemberStatus::leader).orElse("");
+        boolean serves = problems.isEmpty() && !leader.isEmpty();
+        for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
+            problem(member.id(), statuses).ifPresent(problems::add);
+        }
+        return new Health(serves, leader, List.copyOf(problems));
+    }
+
+    /**
+     * A revision that includes all acknowledged writes.
+     *
+     * @throws KvException if no majority confirms one
+     */
+    static long confirmedRevision(KvClient client) {
+        var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
+        return client.with(latest).keyspace("default").get(Bytes.utf8("any")).header().revision();
+    }
+
+    private static Optional<String> problem(String id, List<MemberStatus> statuses) {
+        Optional<MemberStatus> own =
+                statuses.stream().filter(each -> each.header().node().equals(id)).findFirst();
+        if (own.isEmpty()) return Optional.of(id + " does not answer");
+        if (own.get().role() == MemberStatus.Role.MENDING) return Optional.of(id + " is mending");
+        if (own.get().leader().isEmpty()) return Optional.of(id + " knows no leader");
+        return Optional.empty();
+    }
+
+    /** What scripts compare. */
+    String verdict() {
+        if (!serves) return "unavailable";
+        return problems.isEmpty() ? "healthy" : "degraded";
+    }
+
+    /** One line for people. */
+    String words() {
+        List<String> facts = new ArrayList<>(problems);
+        if (serves) facts.addFirst(leader + " leads");
+        return verdict() + ": " + String.join("; ", facts);
+    }
+}
