@@ -12,7 +12,10 @@ import io.quorate.fake.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,12 +51,33 @@ final class LockCommandTest {
     void aCommandEndsWithItsLock() throws Exception {
         var ran = CompletableFuture.supplyAsync(() -> lock("jobs", "--", "sleep", "40"));
         while (cluster.watchCount() == 0) Thread.onSpinWait();
-        try (var client = KvClient.of(cluster.member(1).address())) {
-            for (long lease : client.leases().list().leases()) client.leases().revoke(lease);
-        }
+        revokeAll();
         Ran lost = ran.get(20, TimeUnit.SECONDS);
         assertEquals(ExitCode.LOST, lost.code());
         assertTrue(lost.err().contains("the lock was lost"), lost.err());
+    }
+
+    /** Only a time above the default of five seconds shows that the option counts. */
+    @Test
+    void aCommandThatIgnoresSigtermGetsItsGrace(@TempDir Path directory) {
+        Path deaf = directory.resolve("deaf");
+        String script = "trap '' TERM; touch " + deaf + "; exec sleep 50";
+        var ran =
+                CompletableFuture.supplyAsync(
+                        () -> lock("--grace", "5.5s", "jobs", "--", "sh", "-c", script));
+        while (!ran.isDone() && (cluster.watchCount() == 0 || Files.notExists(deaf))) {
+            Thread.onSpinWait();
+        }
+        long begun = System.nanoTime();
+        revokeAll();
+        assertEquals(ExitCode.LOST, ran.join().code());
+        assertTrue(System.nanoTime() - begun >= TimeUnit.MILLISECONDS.toNanos(5_500));
+    }
+
+    private void revokeAll() {
+        try (var client = KvClient.of(cluster.member(1).address())) {
+            for (long lease : client.leases().list().leases()) client.leases().revoke(lease);
+        }
     }
 
     /** The command may have worked on while another client held the lock. */
