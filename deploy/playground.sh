@@ -107,11 +107,17 @@ fetch() {
 }
 
 # Maven prints thousands of lines; this leaves the modules, the errors and a count of the downloads.
+# It is a loop of the shell, because Debian's awk holds its input back until a block is full.
 build_progress() {
-    awk '/^\[INFO\] Building .*\[[0-9]+\/[0-9]+\]$/ { sub(/^\[INFO\] /, "  "); print }
-        /Downloaded from/ && ++files % 100 == 0 { print "  " files " files downloaded" }
-        /^\[ERROR\]/ { print }
-        { fflush() }'
+    local line files=0
+    while IFS= read -r line; do
+        case $line in
+            '[INFO] Building '*\[*/*\]) echo "  ${SECONDS}s  ${line#'[INFO] '}" ;;
+            '[INFO] --- '*'(assemble)'*) echo "  ${SECONDS}s  Assembling the distribution" ;;
+            *'Downloaded from'*) ((++files % 25)) || echo "  ${SECONDS}s  $files files downloaded" ;;
+            '[ERROR]'*) echo "$line" ;;
+        esac
+    done
 }
 
 build_if_needed() {
@@ -120,7 +126,7 @@ build_if_needed() {
     built=$(find "$here/target" -maxdepth 1 -name 'quorate-*.tar.gz' -print -quit 2>/dev/null) || true
     if [[ -n $built && -x $home/bin/kvd ]]; then
         newer=$(find "$tree"/pom.xml "$tree"/*/pom.xml "$tree"/*/src/main "$here/bin" "$here/build" \
-            -type f -newer "$built" -print -quit)
+            "$tree/client-cli/client/src/main" -type f -newer "$built" -print -quit)
         [[ -n $newer ]] || return 0
     fi
     command -v mvn >/dev/null || fail "Maven is needed to build: apt-get install maven"

@@ -58,6 +58,7 @@ final class Assemble {
         assemble.libraries();
         assemble.files();
         assemble.completions();
+        assemble.manPages();
         assemble.classArchives();
         assemble.tarball();
     }
@@ -176,6 +177,23 @@ final class Assemble {
     private void completions() throws IOException, InterruptedException {
         completion("bash", "share/bash-completion/completions/kvctl");
         completion("zsh", "share/zsh/site-functions/_kvctl");
+    }
+
+    /** {@code ManPages} needs the classes of both programs, so it runs in a process of its own. */
+    private void manPages() throws IOException, InterruptedException {
+        Path pages = home.resolve("share/man/man1");
+        deleteTree(pages);
+        run(
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        home.resolve("lib/kvctl.jar") + ":" + home.resolve("lib/kvd.jar"),
+                        module.resolve("build/ManPages.java").toString(),
+                        pages.toString(),
+                        version),
+                "TZ",
+                "UTC");
     }
 
     private void completion(String shell, String file) throws IOException, InterruptedException {

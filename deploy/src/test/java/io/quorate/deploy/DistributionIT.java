@@ -7,6 +7,7 @@ import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +89,38 @@ class DistributionIT {
         for (Path page : pages) assertTrue(Files.exists(page), page::toString);
     }
 
+    @Test
+    void theManPagesHaveTheTextOfTheHelp() throws IOException {
+        Path pages = Distribution.home().resolve("share/man/man1");
+        String put = Files.readString(pages.resolve("kvctl-put.1"));
+        assertTrue(put.contains("\\-\\-if\\-absent\nStore only if the key does not exist."), put);
+        assertTrue(put.contains("Default: 5s") && !put.contains("consistency"), put);
+        for (String page : List.of("kvd.1", "kvctl.1", "kvctl-member-add.1")) {
+            assertTrue(Files.readString(pages.resolve(page)).startsWith(".TH KV"), page);
+        }
+    }
+
+    /**
+     * In place of Maven, a script prints a line and fails only when the test has seen that line.
+     */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void thePlaygroundSaysHowFarItsBuildIsWhileItRuns(@TempDir Path tree) throws Exception {
+        Path script = Files.createDirectory(tree.resolve("deploy")).resolve("playground.sh");
+        Files.copy(Distribution.project().resolve("deploy/playground.sh"), script);
+        String maven = "#!/bin/sh\necho '[INFO] Building server [3/7]'\nread -r _ <&3\nexit 1\n";
+        assertTrue(Files.writeString(tree.resolve("mvn"), maven).toFile().setExecutable(true));
+        var builder = new ProcessBuilder("bash", "-c", "exec bash \"$0\" 3<&0", script.toString());
+        builder.environment().put("PATH", tree + ":" + System.getenv("PATH"));
+        Process playground = builder.start();
+        try (var lines = playground.inputReader();
+                var _ = playground.getOutputStream()) {
+            assertTrue(lines.readLine().startsWith("Building (mvn"));
+            assertTrue(lines.readLine().endsWith("Building server [3/7]"));
+        }
+        assertEquals(1, playground.waitFor());
+    }
+
     /** docs/operating.md installs it from there. */
     @Test
     void theUnitForSystemdIsThere() throws IOException {
@@ -115,7 +148,13 @@ class DistributionIT {
     @Test
     void thePlaygroundStartsSaysWhoLeadsAndStops() throws IOException, InterruptedException {
         String port = String.valueOf(FreePorts.take());
-        assertEquals(0, playground("--detach", "--fresh", "--port", port));
+        // Nobody reads what it prints, as after '| head'.
+        String kvctl = Distribution.program("kvctl").toString();
+        Process unread =
+                new ProcessBuilder(kvctl, "playground", "--detach", "--fresh", "--port", port)
+                        .start();
+        unread.getInputStream().close();
+        unread.waitFor();
         try {
             assertEquals(0, playground("--status", "--port", port));
             assertEquals(1, playground("--detach", "--port", port), "it runs already");
