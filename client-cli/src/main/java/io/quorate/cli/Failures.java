@@ -100,7 +100,7 @@ final class Failures {
         return json(verb, reason, Outcome.NOT_DONE, facts, LeaderHint.NONE);
     }
 
-    private static String json(
+    static String json(
             String verb, String reason, Outcome outcome, String facts, LeaderHint leader) {
         return new Json()
                 .object()
