@@ -48,6 +48,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jackson.version>2.22.3</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <junit.version>6.1.3</junit.version>
@@ -181,6 +182,11 @@
             <artifactId>jline-native</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -1,0 +1,154 @@
+package io.quorate.cli.move;
+
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+
+import io.quorate.client.Bytes;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipException;
+
+/** A dump in a file. An import reads it twice, so that a damaged one changes nothing. */
+public final class DumpFile implements Source {
+
+    private final String name;
+    private final FileChannel file;
+    private final Format format;
+    private final CRC32C checksum = new CRC32C();
+    private long checked;
+    private long toSkip;
+
+    private DumpFile(String name, FileChannel file, Format format) {
+        this.name = name;
+        this.file = file;
+        this.format = format;
+    }
+
+    /**
+     * Opens a file or a named pipe.
+     *
+     * @param temporary the directory for the copy of a pipe
+     */
+    public static DumpFile of(Path path, Format format, Path temporary) throws IOException {
+        if (Files.notExists(path))
+            throw new Stopped(Stopped.Why.NO_FILE, "there is no file " + path);
+        if (Files.isRegularFile(path)) {
+            return new DumpFile(path.toString(), FileChannel.open(path), format);
+        }
+        try (InputStream pipe = Files.newInputStream(path)) {
+            return copyOf(path.toString(), pipe, format, temporary);
+        }
+    }
+
+    /** Copies a stream to a file that has no name, and so ends with the process. */
+    public static DumpFile copyOf(String name, InputStream in, Format format, Path temporary)
+            throws IOException {
+        Path path = Files.createTempFile(temporary, "kvctl-import", "");
+        var copy = FileChannel.open(path, READ, WRITE, DELETE_ON_CLOSE);
+        try {
+            in.transferTo(Channels.newOutputStream(copy));
+            return new DumpFile(name, copy, format);
+        } catch (IOException failed) {
+            copy.close();
+            String what = name + " could not be copied to " + temporary + " (TMPDIR): ";
+            throw new IOException(what + failed.getMessage(), failed);
+        }
+    }
+
+    @Override
+    public Checked check(BooleanSupplier isInterrupted) throws IOException {
+        parse(_ -> Stopped.check(isInterrupted));
+        checked = checksum.getValue();
+        return new Checked(format + " dump of " + file.size() + " bytes, CRC " + checked, 0);
+    }
+
+    @Override
+    public List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException {
+        Bytes end = prefix.prefixEnd();
+        toSkip = after.entries();
+        List<String> warnings =
+                parse(
+                        entry -> {
+                            if (entry.key().compareTo(prefix) < 0) return;
+                            if (!end.isEmpty() && entry.key().compareTo(end) >= 0) return;
+                            if (toSkip > 0) toSkip--;
+                            else sink.accept(entry);
+                        });
+        if (checksum.getValue() != checked) throw notSound(" changed while kvctl read it");
+        return warnings;
+    }
+
+    private List<String> parse(Entry.Sink sink) throws IOException {
+        checksum.reset();
+        var in =
+                new CheckedInputStream(Channels.newInputStream(file.position(0)), checksum) {
+                    // The file stays open for the next pass.
+                    @Override
+                    public void close() {}
+                };
+        try (JsonParser json = JsonInput.of(in, format)) {
+            return parse(json, sink);
+        } catch (ZipException | EOFException damaged) {
+            throw notSound(" is a gzip file that is damaged or cut off");
+        }
+    }
+
+    private List<String> parse(JsonParser json, Entry.Sink sink) throws IOException {
+        try {
+            // A program that fails leaves nothing in its pipe. An empty store has a dump.
+            if (json.nextToken() == null) throw notSound(" is empty");
+            return switch (format) {
+                case AUTO, QUORATE, ETCD, CONSUL -> new ObjectDump(json, format, sink).read();
+                case REDIS -> {
+                    new RedisDump(json, sink).read();
+                    yield List.of();
+                }
+            };
+        } catch (JsonProcessingException wrong) {
+            throw notSound(line(json) + ": " + words(wrong));
+        } catch (CharacterCodingException notText) {
+            throw notSound(
+                    line(json)
+                            + " or later: the bytes are not UTF-8; save the file as UTF-8, or give"
+                            + " --format redis for a dump of Redis");
+        }
+    }
+
+    private static String line(JsonParser json) {
+        return ", line " + json.currentLocation().getLineNr();
+    }
+
+    /** Leaves out what Jackson says of its own settings, and what would disturb a terminal. */
+    private static String words(JsonProcessingException wrong) {
+        if (wrong instanceof JsonEOFException) return "the JSON is cut off";
+        return wrong.getOriginalMessage()
+                .replaceAll(
+                        ", from `[^`]*`| \\((for \\w+ starting|not recognized).*|: enable `.*", "")
+                .replaceAll("\\p{Cc}", "?");
+    }
+
+    private Stopped notSound(String problem) {
+        return new Stopped(Stopped.Why.NOT_SOUND, name + problem);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.cli.move;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.Header;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RangePages;
+import io.quorate.client.RangeQuery;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One run of an export. Other threads may only ask for its {@link #progress}. */
+public final class Export {
+
+    private final KvClient latest;
+    private final boolean isRevisionGiven;
+    private final AtomicLong progress = new AtomicLong();
+    private ExportHead head;
+    private long keysBefore;
+    private Bytes lastKey = Bytes.EMPTY;
+
+    /**
+     * Chooses the revision: the one that the client reads now.
+     *
+     * @param keyspace the name of the client's keyspace
+     */
+    public Export(KvClient client, String keyspace, Bytes prefix) {
+        latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        isRevisionGiven = client.options().consistency() instanceof Consistency.AtRevision;
+        Header now = client.range(RangeQuery.prefix(prefix).keysOnly().limitedTo(1)).header();
+        String cluster = HexFormat.of().toHexDigits(now.clusterId());
+        head = new ExportHead(cluster, keyspace, idOf(keyspace), prefix, now.revision());
+    }
+
+    public long revision() {
+        return head.revision();
+    }
+
+    /** How many keys the export holds, with those of earlier runs. */
+    public long keys() {
+        return keysBefore + progress();
+    }
+
+    /** How many keys this run has written. */
+    public long progress() {
+        return progress.get();
+    }
+
+    /** Writes the whole export. */
+    public void write(OutputStream out) throws IOException {
+        var lines = new ExportLines(out);
+        lines.begin(head);
+        lines.flush();
+        finish(lines);
+    }
+
+    boolean canContinue(ExportHead begun) {
+        return begun.equals(isRevisionGiven ? head : head.at(begun.revision()));
+    }
+
+    void writeAfter(ExportedPart done, OutputStream out) throws IOException {
+        head = done.head();
+        keysBefore = done.keys();
+        lastKey = done.lastKey();
+        finish(new ExportLines(out));
+    }
+
+    private void finish(ExportLines lines) throws IOException {
+        // Revision 0 is a cluster that nobody has written to.
+        if (head.revision() > 0) copyWhileItAdvances(lines);
+        if (idOf(head.keyspace()) != head.keyspaceId()) {
+            throw new Stopped(
+                    Stopped.Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the export");
+        }
+        lines.end(keys());
+        lines.flush();
+    }
+
+    /** A range ends with its member. Any other member has the rest, at the same revision. */
+    private void copyWhileItAdvances(ExportLines lines) throws IOException {
+        while (true) {
+            long before = progress();
+            try {
+                copyRest(lines);
+                return;
+            } catch (KvException why) {
+                if (progress() == before) throw why;
+            }
+        }
+    }
+
+    /** Begins at the last key, because the one after the longest key is too long to ask for. */
+    private void copyRest(ExportLines lines) throws IOException {
+        Bytes written = lastKey;
+        var rest =
+                RangeQuery.between(
+                        written.isEmpty() ? head.prefix() : written, head.prefix().prefixEnd());
+        var then = latest.options().withConsistency(Consistency.atRevision(head.revision()));
+        var lifetimes = new ClusterLifetimes(latest);
+        try (RangePages pages = latest.with(then).pages(rest)) {
+            while (pages.hasNext()) {
+                var page =
+                        pages.next().kvs().stream()
+                                .filter(kv -> !kv.key().equals(written))
+                                .toList();
+                lifetimes.attach(page, lines::entry);
+                lines.flush();
+                progress.addAndGet(page.size());
+                if (!page.isEmpty()) lastKey = page.getLast().key();
+            }
+        }
+    }
+
+    private long idOf(String keyspace) {
+        return latest.keyspaces().describe(keyspace).keyspace().id();
+    }
+}

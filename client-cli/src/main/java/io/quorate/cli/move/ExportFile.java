@@ -1,0 +1,97 @@
+package io.quorate.cli.move;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/**
+ * The file of an export. It is FILE.part until it is whole and on the disk. A lock keeps a second
+ * export out of it.
+ */
+public final class ExportFile implements Closeable {
+
+    private final Path file;
+    private final Path part;
+    private final FileChannel channel;
+
+    /** Opens FILE.part, or creates it so that only its owner can read it. */
+    public ExportFile(Path file) throws IOException {
+        this.file = file;
+        this.part = partOf(file);
+        checkNameIsFree();
+        var mine =
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        channel = FileChannel.open(part, Set.of(CREATE, READ, WRITE, NOFOLLOW_LINKS), mine);
+        try {
+            if (channel.tryLock() == null) {
+                throw new Stopped(Stopped.Why.FILE_EXISTS, "another export is writing " + part);
+            }
+            // The export that had the lock may have renamed what this one has opened.
+            checkNameIsFree();
+        } catch (IOException | Stopped failed) {
+            channel.close();
+            throw failed;
+        }
+    }
+
+    public static Path partOf(Path file) {
+        return Path.of(file + ".part");
+    }
+
+    /** Writes an export from its beginning. */
+    public void write(Export export) throws IOException {
+        if (channel.size() > 0) {
+            throw new Stopped(
+                    Stopped.Why.FILE_EXISTS,
+                    part + " exists already: continue it with --resume, or delete it");
+        }
+        export.write(Channels.newOutputStream(channel));
+        publish();
+    }
+
+    /** Writes what an earlier export has left to do. */
+    public void resume(Export export) throws IOException {
+        if (channel.size() == 0) {
+            write(export);
+            return;
+        }
+        var done = ExportedPart.read(Channels.newInputStream(channel));
+        if (done.isEmpty() || !export.canContinue(done.get().head())) {
+            throw new Stopped(
+                    Stopped.Why.CANNOT_RESUME,
+                    part + " is not an export of this cluster, keyspace, prefix and revision");
+        }
+        channel.truncate(done.get().bytes()).position(done.get().bytes());
+        export.writeAfter(done.get(), Channels.newOutputStream(channel));
+        publish();
+    }
+
+    private void publish() throws IOException {
+        channel.force(true);
+        checkNameIsFree();
+        Files.move(part, file);
+        try (var directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
+        }
+    }
+
+    private void checkNameIsFree() {
+        if (!Files.exists(file, NOFOLLOW_LINKS)) return;
+        throw new Stopped(Stopped.Why.FILE_EXISTS, "the file " + file + " exists already");
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorate.cli.move;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import io.quorate.client.Bytes;
+
+import java.io.IOException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The fields of one JSON object. One that is null is absent; a list or an object has no text. */
+final class Fields {
+
+    /** No format has as many. */
+    private static final int FIELDS_MAX = 32;
+
+    private static final int NAME_CHARS_SHOWN = 40;
+
+    private static final String OR_REDIS =
+            "; for an object of keys and values, give --format redis";
+
+    private final JsonParser json;
+    private final Map<String, Optional<String>> texts = new LinkedHashMap<>();
+    private long chars;
+
+    Fields(JsonParser json) {
+        this.json = json;
+    }
+
+    /** Reads the object at whose beginning the parser stands. */
+    static Fields read(JsonParser json) throws IOException {
+        var fields = new Fields(json);
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            json.nextToken();
+            fields.readField();
+        }
+        return fields;
+    }
+
+    /** Reads the field at whose value the parser stands. */
+    void readField() throws IOException {
+        if (json.hasToken(JsonToken.VALUE_NULL)) return;
+        String name = json.currentName();
+        Optional<String> text = JsonInput.scalar(json);
+        chars += name.length() + text.orElse("").length();
+        if (texts.size() == FIELDS_MAX || chars > 2L * JsonInput.STRING_CHARS_MAX) {
+            throw wrong("the object is too large for one key" + OR_REDIS);
+        }
+        if (texts.put(name, text) != null) throw wrong(shown(name) + " appears twice");
+    }
+
+    boolean has(String name) {
+        return texts.containsKey(name);
+    }
+
+    /** Refuses other fields: one such as "ttl" or "encoding" would change what the key means. */
+    void allowOnly(List<String> known) throws JsonParseException {
+        for (String name : texts.keySet()) {
+            if (known.contains(name)) continue;
+            String hint = has("key") || has("Key") ? "" : OR_REDIS;
+            throw wrong(shown(name) + " is none of " + String.join(", ", known) + hint);
+        }
+    }
+
+    String text(String name) throws JsonParseException {
+        if (!has(name)) throw wrong(shown(name) + " is missing");
+        return texts.get(name)
+                .orElseThrow(() -> wrong(shown(name) + " is not a string or a number"));
+    }
+
+    /** A whole number that is not negative. */
+    long count(String name) throws JsonParseException {
+        String text = number(name);
+        if (text.matches("\\d{1,18}")) return Long.parseLong(text);
+        throw wrong(shown(name) + " is not a whole number of 0 or more");
+    }
+
+    /** A number that only names something, as it is written; empty if it is absent or 0. */
+    String id(String name) throws JsonParseException {
+        if (!has(name) || number(name).equals("0")) return "";
+        if (text(name).matches("[-+.eE\\d]{1,32}")) return text(name);
+        throw wrong(shown(name) + " is not a number");
+    }
+
+    /** Tools for tables write 5.0 for 5. */
+    private String number(String name) throws JsonParseException {
+        String text = text(name);
+        return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
+    }
+
+    Bytes base64(String name) throws JsonParseException {
+        try {
+            return Bytes.wrap(Base64.getDecoder().decode(text(name)));
+        } catch (IllegalArgumentException notBase64) {
+            throw wrong(shown(name) + " is not base64");
+        }
+    }
+
+    /** Bytes as an export has them: as text in NAME, or in NAME_base64. */
+    Bytes bytes(String name) throws JsonParseException {
+        String encoded = name + "_base64";
+        if (!has(encoded)) return JsonInput.utf8(json, text(name));
+        if (has(name)) throw wrong("give either " + name + " or " + encoded);
+        return base64(encoded);
+    }
+
+    JsonParseException wrong(String problem) {
+        return new JsonParseException(json, problem);
+    }
+
+    private static String shown(String name) {
+        return "the field '" + name.substring(0, Math.min(name.length(), NAME_CHARS_SHOWN)) + "'";
+    }
+}

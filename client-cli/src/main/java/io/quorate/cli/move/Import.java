@@ -1,0 +1,123 @@
+package io.quorate.cli.move;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/** One run of an import. Other threads may only ask for its {@link #progress}. */
+public final class Import {
+
+    /** After a kill, the next run repeats about this much work. */
+    private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Admission admission;
+    private final Bytes prefix;
+    private final BiConsumer<Bytes, Fate> refused;
+    private final BooleanSupplier isInterrupted;
+    private final Tally tally = new Tally();
+    private final AtomicLong progress = new AtomicLong();
+    private Optional<Checkpoint> checkpoint = Optional.empty();
+    private long revision;
+    private long savedAtNanos;
+
+    /**
+     * Prepares the import of the keys with a prefix.
+     *
+     * @param refused learns of each key that the keyspace cannot take
+     */
+    public Import(
+            Admission admission,
+            Bytes prefix,
+            BiConsumer<Bytes, Fate> refused,
+            BooleanSupplier isInterrupted) {
+        this.admission = admission;
+        this.prefix = prefix;
+        this.refused = refused;
+        this.isInterrupted = isInterrupted;
+    }
+
+    public Tally tally() {
+        return tally;
+    }
+
+    /** How many entries this run has dealt with. */
+    public long progress() {
+        return progress.get();
+    }
+
+    /** Judges every key and stores none. Returns warnings. */
+    public List<String> rehearse(Source source) throws IOException {
+        revision = source.check(isInterrupted).revision();
+        return read(source, entry -> settle(entry, admission.of(entry)));
+    }
+
+    /**
+     * Stores the keys, and returns warnings.
+     *
+     * @param cluster the id of the client's cluster
+     * @param file the checkpoint, which is deleted when the import is complete
+     */
+    public List<String> run(Source source, KvClient client, long cluster, Optional<Path> file)
+            throws IOException {
+        Source.Checked checked = source.check(isInterrupted);
+        revision = checked.revision();
+        checkpoint = file.map(path -> new Checkpoint(path, task(checked, cluster)));
+        if (checkpoint.isPresent()) revision = checkpoint.get().restore(tally).orElse(revision);
+        save();
+        List<String> warnings = store(source, new Batches(client, admission, this::settle));
+        if (file.isPresent()) Files.deleteIfExists(file.get());
+        return warnings;
+    }
+
+    private List<String> store(Source source, Batches batches) throws IOException {
+        try (Closeable _ = this::save) {
+            List<String> warnings = read(source, batches::add);
+            batches.flush();
+            return warnings;
+        }
+    }
+
+    private List<String> read(Source source, Entry.Sink sink) throws IOException {
+        return source.read(
+                prefix,
+                tally.position(revision),
+                entry -> {
+                    Stopped.check(isInterrupted);
+                    sink.accept(entry);
+                    if (System.nanoTime() - savedAtNanos > CHECKPOINT_PERIOD_NANOS) save();
+                });
+    }
+
+    private void settle(Entry entry, Fate fate) {
+        tally.add(entry, fate);
+        progress.incrementAndGet();
+        if (fate.isRefusal()) refused.accept(entry.key(), fate);
+    }
+
+    private void save() throws IOException {
+        if (checkpoint.isPresent()) checkpoint.get().save(revision, tally);
+        savedAtNanos = System.nanoTime();
+    }
+
+    private String task(Source.Checked source, long cluster) {
+        return String.join(
+                "; ",
+                source.identity(),
+                "cluster " + Long.toHexString(cluster),
+                "keyspace " + admission.keyspace().id(),
+                "prefix " + HexFormat.of().formatHex(prefix.toArray()),
+                "fallback " + admission.fallbackTtl().orElse(Duration.ZERO));
+    }
+}

@@ -1,0 +1,145 @@
+package io.quorate.cli.move;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import io.quorate.client.Bytes;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reads the dumps that have an object for each key: those of Quorate, etcd and Consul. The objects
+ * may follow each other or stand in lists, so that a dump may have gone through jq.
+ */
+final class ObjectDump {
+
+    private static final List<String> OF_QUORATE =
+            List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease");
+    private static final List<String> OF_ETCD =
+            List.of("key", "value", "lease", "create_revision", "mod_revision", "version");
+    private static final List<String> OF_ETCD_ANSWER = List.of("header", "more", "count");
+    private static final List<String> OF_CONSUL =
+            List.of("key", "value", "flags", "namespace", "partition");
+
+    private final JsonParser json;
+    private final Format format;
+    private final Entry.Sink sink;
+    private final ExportFrame frame = new ExportFrame();
+    private long etcdKeys;
+    private boolean etcdHasValues;
+    private boolean etcdHasMore;
+    private long flagged;
+
+    ObjectDump(JsonParser json, Format format, Entry.Sink sink) {
+        this.json = json;
+        this.format = format;
+        this.sink = sink;
+    }
+
+    /** Reads from the current token to the end, and returns warnings. */
+    List<String> read() throws IOException {
+        do {
+            if (json.isExpectedStartArrayToken()) {
+                while (json.nextToken() != JsonToken.END_ARRAY) object();
+            } else {
+                object();
+            }
+        } while (json.nextToken() != null);
+        frame.checkEnded(json);
+        checkEtcdIsWhole();
+        return flagged == 0
+                ? List.of()
+                : List.of("Quorate does not keep Consul's flags; keys that have some: " + flagged);
+    }
+
+    private void object() throws IOException {
+        expectObject();
+        var fields = new Fields(json);
+        boolean hasKvs = false;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            if (json.nextToken() == JsonToken.START_ARRAY && json.currentName().equals("kvs")) {
+                hasKvs = true;
+                etcdKvs();
+            } else {
+                fields.readField();
+            }
+        }
+        if (hasKvs || fields.has("header")) {
+            fields.allowOnly(OF_ETCD_ANSWER);
+            boolean isCountOnly = !hasKvs && !fields.id("count").isEmpty();
+            etcdHasMore = isCountOnly || (fields.has("more") && fields.text("more").equals("true"));
+        } else if (fields.has("export")) {
+            frame.mark(json, fields);
+        } else {
+            frame.countKey();
+            sink.accept(entry(fields));
+        }
+    }
+
+    private void expectObject() throws JsonParseException {
+        if (json.isExpectedStartObjectToken()) return;
+        throw new JsonParseException(
+                json, "expected an object with a key and a value; for Redis, give --format redis");
+    }
+
+    private Entry entry(Fields fields) throws JsonParseException {
+        if (isOf(Format.ETCD, fields, "mod_revision")) return ofEtcd(fields);
+        if (isOf(Format.CONSUL, fields, "flags")) return ofConsul(fields);
+        return ofQuorate(fields);
+    }
+
+    private boolean isOf(Format candidate, Fields fields, String typicalField) {
+        return format == candidate || (format == Format.AUTO && fields.has(typicalField));
+    }
+
+    private Entry ofQuorate(Fields fields) throws JsonParseException {
+        fields.allowOnly(OF_QUORATE);
+        String lease = frame.leaseName(fields.id("lease"));
+        Life life =
+                fields.has("ttl_ms")
+                        ? new Life.Left(fields.count("ttl_ms"), lease)
+                        : untimed(lease);
+        return new Entry(fields.bytes("key"), Optional.of(fields.bytes("value")), life);
+    }
+
+    private Entry ofConsul(Fields fields) throws JsonParseException {
+        fields.allowOnly(OF_CONSUL);
+        if (!fields.id("flags").isEmpty()) flagged++;
+        return new Entry(fields.bytes("key"), Optional.of(fields.base64("value")), Life.ENDLESS);
+    }
+
+    private void etcdKvs() throws IOException {
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            expectObject();
+            sink.accept(ofEtcd(Fields.read(json)));
+        }
+    }
+
+    /** etcdctl leaves out a value that is empty. */
+    private Entry ofEtcd(Fields fields) throws JsonParseException {
+        fields.allowOnly(OF_ETCD);
+        etcdKeys++;
+        etcdHasValues |= fields.has("value");
+        Bytes value = fields.has("value") ? fields.base64("value") : Bytes.EMPTY;
+        return new Entry(fields.base64("key"), Optional.of(value), untimed(fields.id("lease")));
+    }
+
+    private void checkEtcdIsWhole() throws JsonParseException {
+        if (format == Format.ETCD) return;
+        String anyway = "; give --format etcd to import it as it is";
+        if (etcdHasMore) {
+            throw new JsonParseException(
+                    json, "etcd had more keys than the dump, as after --limit" + anyway);
+        }
+        if (etcdKeys > 0 && !etcdHasValues) {
+            throw new JsonParseException(json, "no key has a value, as after --keys-only" + anyway);
+        }
+    }
+
+    private static Life untimed(String lease) {
+        return lease.isEmpty() ? Life.ENDLESS : new Life.Unknown(lease);
+    }
+}

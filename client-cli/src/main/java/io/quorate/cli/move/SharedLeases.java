@@ -1,0 +1,58 @@
+package io.quorate.cli.move;
+
+import io.quorate.client.Leases;
+import io.quorate.client.OutcomeUnknownException;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Grants one lease for each lease of the source, so that its keys still end together. */
+final class SharedLeases {
+
+    /** As many as a cluster holds. A lease that was forgotten is granted again. */
+    private static final int KNOWN_MAX = 100_000;
+
+    /** A grant may be repeated: if it took effect after all, a lease without keys expires. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private static final long ENDED = -1;
+
+    private final Leases leases;
+
+    /** By the source's name. The one that was used last stands last. */
+    private final LinkedHashMap<String, Long> known = new LinkedHashMap<>(16, 0.75f, true);
+
+    SharedLeases(Leases leases) {
+        this.leases = leases;
+    }
+
+    /** Grants those of these leases that are new. */
+    void grant(Map<String, Duration> ttls) {
+        var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
+        known.putAll(AtOnce.call(missing, name -> grant(ttls.get(name))));
+        while (known.size() > KNOWN_MAX) known.pollFirstEntry();
+    }
+
+    private long grant(Duration ttl) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return leases.grant(ttl).lease();
+            } catch (OutcomeUnknownException unknown) {
+                if (attempt == ATTEMPTS_MAX) throw unknown;
+            }
+        }
+    }
+
+    long id(String name) {
+        return known.get(name);
+    }
+
+    void ended(String name) {
+        known.put(name, ENDED);
+    }
+
+    boolean hasEnded(String name) {
+        return known.getOrDefault(name, 0L) == ENDED;
+    }
+}

@@ -1,0 +1,37 @@
+package io.quorate.cli.move;
+
+import java.util.function.BooleanSupplier;
+
+/** An export or an import cannot go on, for another reason than the cluster or a failed disk. */
+public final class Stopped extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    /** The reasons, by the names that scripts see. */
+    public enum Why {
+        NO_FILE,
+        FILE_EXISTS,
+        NOT_SOUND,
+        CANNOT_RESUME,
+        KEYSPACE_NOT_FOUND,
+        ETCD_REFUSED,
+        ETCD_UNREACHABLE,
+        CANCELLED
+    }
+
+    private final Why why;
+
+    Stopped(Why why, String message) {
+        super(message);
+        this.why = why;
+    }
+
+    public Why why() {
+        return why;
+    }
+
+    /** Ends work that calls no member, and so would not notice Ctrl-C. */
+    static void check(BooleanSupplier isInterrupted) {
+        if (isInterrupted.getAsBoolean()) throw new Stopped(Why.CANCELLED, "interrupted");
+    }
+}
