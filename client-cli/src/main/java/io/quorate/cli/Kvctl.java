@@ -168,6 +168,8 @@ public final class Kvctl implements Callable<Integer> {
         all.put("member", MemberCommand::new);
         all.put("transfer-leader", TransferLeaderCommand::new);
         all.put("snapshot", SnapshotCommand::new);
+        all.put("export", ExportCommand::new);
+        all.put("import", ImportCommand::new);
         all.put("digest", DigestCommand::new);
         all.put("bench", BenchCommand::new);
         all.put("verify", VerifyCommand::new);

@@ -69,6 +69,8 @@ final class UnusedOptionsTest {
         example("member update", "n2=10.0.0.4:7201");
         example("transfer-leader", "", "n2");
         example("snapshot", "save FILE", "status FILE");
+        example("export", "");
+        example("import", "FILE");
         example("digest", "");
         example(
                 "bench",

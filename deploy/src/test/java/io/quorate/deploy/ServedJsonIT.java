@@ -30,7 +30,7 @@ class ServedJsonIT {
     private static final String PROMPT = "$ kvctl ";
     private static final String INTERRUPTED = "^C";
     private static final Duration DEADLINE = Duration.ofSeconds(60);
-    private static final String FILE = "backup.qs";
+    private static final List<String> FILES = List.of("backup.qs", "all.jsonl");
 
     /** Ids, digests, places in queues, whose zeros in front are not shown, and amounts. */
     private static final List<Pattern> VARYING =
@@ -81,7 +81,7 @@ class ServedJsonIT {
     private List<String> printed(LocalCluster cluster, Example example) {
         List<String> words = new ArrayList<>();
         for (String word : example.command().split(" ")) {
-            words.add(word.equals(FILE) ? directory.resolve(word).toString() : word);
+            words.add(FILES.contains(word) ? directory.resolve(word).toString() : word);
         }
         words.addAll(List.of("--endpoints", cluster.endpoints(), "--timeout", "60s"));
         Running running = Running.start("kvctl", words.toArray(String[]::new));
