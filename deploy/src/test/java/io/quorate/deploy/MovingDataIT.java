@@ -155,6 +155,9 @@ class MovingDataIT {
         assertHas("has stored 128 keys", kvctl(4, command, lines(300, "v")).err());
         limitKeys(0);
         assertHas("another source", kvctl(1, command, lines(300, "w")).err());
+        store.delete(utf8("k127"));
+        assertHas("no longer has", kvctl(1, command, lines(300, "v")).err());
+        store.put(utf8("k127"), utf8("v"));
 
         assertHas("imported 300 keys", kvctl(0, command, lines(300, "v")).text());
 

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.quorate.client.Bytes;
+import io.quorate.client.Kv;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.CharacterCodingException;
@@ -22,7 +25,7 @@ import java.util.OptionalLong;
 record Checkpoint(Path file, String task) {
 
     /** Restores a tally, and returns the source's revision. Absent if the import is new. */
-    OptionalLong restore(Tally tally) throws IOException {
+    OptionalLong restore(Tally tally, Kv target) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw unfit("is not a regular file");
         try (JsonParser json = JsonInput.of(Files.newInputStream(file), Format.QUORATE)) {
@@ -31,6 +34,11 @@ record Checkpoint(Path file, String task) {
             if (!saved.text("import").equals(task)) {
                 throw unfit(
                         "is the checkpoint of an import with another source, target or options");
+            }
+            // A cluster that was emptied, or wiped and started anew, has the same id as before.
+            Bytes witness = saved.base64(Tally.WITNESS);
+            if (!witness.isEmpty() && target.get(witness).kv().isEmpty()) {
+                throw unfit("counts keys that the cluster no longer has: delete it to begin again");
             }
             tally.restore(saved);
             return OptionalLong.of(saved.count("revision"));

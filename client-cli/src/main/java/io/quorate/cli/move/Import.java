@@ -74,7 +74,9 @@ public final class Import {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
         checkpoint = file.map(path -> new Checkpoint(path, task(checked, cluster)));
-        if (checkpoint.isPresent()) revision = checkpoint.get().restore(tally).orElse(revision);
+        if (checkpoint.isPresent()) {
+            revision = checkpoint.get().restore(tally, client).orElse(revision);
+        }
         save();
         List<String> warnings = store(source, new Batches(client, admission, this::settle));
         if (file.isPresent()) Files.deleteIfExists(file.get());

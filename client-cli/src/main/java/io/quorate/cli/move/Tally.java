@@ -14,13 +14,18 @@ import java.util.Map;
 /** What became of the entries that an import has dealt with, in all its runs. */
 public final class Tally {
 
+    /** The field with the last stored key that does not expire; empty if there is none. */
+    static final String WITNESS = "witness";
+
     private final Map<Fate, Long> counts = new EnumMap<>(Fate.class);
     private long bytes;
     private Bytes lastKey = Bytes.EMPTY;
+    private Bytes witness = Bytes.EMPTY;
 
     void add(Entry entry, Fate fate) {
         counts.merge(fate, 1L, Long::sum);
         if (fate == Fate.STORED) bytes += entry.bytes();
+        if (fate == Fate.STORED && entry.life() instanceof Life.Endless) witness = entry.key();
         lastKey = entry.key();
     }
 
@@ -49,11 +54,13 @@ public final class Tally {
         for (Fate fate : Fate.values()) json.writeNumberField(fate.name(), count(fate));
         json.writeNumberField("bytes", bytes);
         json.writeBinaryField("last_key", lastKey.toArray());
+        json.writeBinaryField(WITNESS, witness.toArray());
     }
 
     void restore(Fields saved) throws JsonParseException {
         for (Fate fate : Fate.values()) counts.put(fate, saved.count(fate.name()));
         bytes = saved.count("bytes");
         lastKey = saved.base64("last_key");
+        witness = saved.base64(WITNESS);
     }
 }
