@@ -171,7 +171,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = core.leadersHeaders(nowNanos);
         if (callerContext == Context.current()) send(link, options, headers);
-else callerContext.run(() -> send(link, options, headers));
+        else callerContext.run(() -> send(link, options, headers));
     }
 
     private void send(Link link, CallOptions options, Metadata headers) {

@@ -5,8 +5,8 @@ import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.RedirectHeader;
 
 /**
- * The headers of calls. The usual ones are encoded once for each cluster, and each call gets a copy. Owned by
- * the event loop.
+ * The headers of calls. The usual ones are encoded once for each cluster, and each call gets a
+ * copy. Owned by the event loop.
  */
 final class CallHeaders {
 

@@ -11,8 +11,6 @@ import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
 import io.quorate.wire.Address;
-import io.quorate.wire.ClusterHeader;
-import io.quorate.wire.RedirectHeader;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -221,8 +219,8 @@ final class Core {
 
     /** The headers of a call that asks for the leader, unless members hand it on. */
     Metadata leadersHeaders(long nowNanos) {
-long clusterId = routing.clusterId();
-return routing.isHandedOn(nowNanos) ? CallHeaders.of(clusterId) : headers.direct(clusterId);
+        long clusterId = routing.clusterId();
+        return routing.isHandedOn(nowNanos) ? CallHeaders.of(clusterId) : headers.direct(clusterId);
     }
 
     TimerWheel wheel() {

@@ -2,11 +2,11 @@ package io.quorate.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.Codec;
-import io.grpc.DecompressorRegistry;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
+import io.grpc.Codec;
 import io.grpc.ConnectivityState;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -45,7 +45,8 @@ final class Link {
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     /** Members compress no answers, so a call needs no header that offers compression. */
-    private static final DecompressorRegistry UNCOMPRESSED = DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
+    private static final DecompressorRegistry UNCOMPRESSED =
+            DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
     private final ManagedChannel channel;
     private long lastResetNanos;
@@ -67,7 +68,8 @@ final class Link {
                 builder(HostPort.dialled(endpoint.address()), names)
                         .usePlaintext()
                         .directExecutor()
-                        .disableRetry().decompressorRegistry(UNCOMPRESSED)
+                        .disableRetry()
+                        .decompressorRegistry(UNCOMPRESSED)
                         .intercept(interceptors)
                         .eventLoopGroup(loop)
                         .channelType(transport.channelType())

@@ -112,7 +112,10 @@ final class Bounding implements ServerInterceptor {
             if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
                 super.sendMessage(answer);
             } else if (isLarge(answer) && !memory.answers().hasRoom()) {
-                end(receipt(answer).map(Bounding::notTold).orElseGet(() -> failures.of(TOO_MANY_ANSWERS)));
+                end(
+                        receipt(answer)
+                                .map(Bounding::notTold)
+                                .orElseGet(() -> failures.of(TOO_MANY_ANSWERS)));
             } else {
                 onlyAnswer = Optional.of(answer);
             }

@@ -42,8 +42,9 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     private boolean isCancelled;
 
     /**
-     * The request of a unary call waits here until the client has ended its side. gRPC would keep it
-     * in a buffer until then, and never free the buffer if the call is cancelled or refused first.
+     * The request of a unary call waits here until the client has ended its side. gRPC would keep
+     * it in a buffer until then, and never free the buffer if the call is cancelled or refused
+     * first.
      */
     private Optional<Q> onlyRequest = Optional.empty();
 
@@ -92,7 +93,8 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
         isOpen = false;
         isCancelled = true;
         leader.cancel(why, null);
-        // If the connection has ended, cancelling does nothing, and unread answers keep their buffers.
+        // If the connection has ended, cancelling does nothing, and unread answers keep their
+        // buffers.
         leader.request(Integer.MAX_VALUE);
     }
 
@@ -127,8 +129,8 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
         if (!isOpen) return;
         isOpen = false;
         onlyRequest.ifPresent(leader::sendMessage);
- onlyRequest = Optional.empty();
- leader.halfClose();
+        onlyRequest = Optional.empty();
+        leader.halfClose();
     }
 
     @Override

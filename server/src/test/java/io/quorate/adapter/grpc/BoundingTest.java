@@ -150,12 +150,16 @@ final class BoundingTest {
     @Test
     void aUnaryAnswerLeavesOnlyWithTheEndOfItsCall() {
         var call = new ClosedOnce();
-        new Bounding(memory, new Failures(new PeerDirectory())).interceptCall(call, NONE, (bounded, _) -> {
-            bounded.sendMessage(PutResponse.getDefaultInstance());
-            assertEquals(0, call.sent);
-            bounded.close(Status.OK, NONE);
-            return new ServerCall.Listener<>() {};
-        });
+        new Bounding(memory, new Failures(new PeerDirectory()))
+                .interceptCall(
+                        call,
+                        NONE,
+                        (bounded, _) -> {
+                            bounded.sendMessage(PutResponse.getDefaultInstance());
+                            assertEquals(0, call.sent);
+                            bounded.close(Status.OK, NONE);
+                            return new ServerCall.Listener<>() {};
+                        });
         assertEquals(1, call.sent);
     }
 
@@ -183,7 +187,7 @@ final class BoundingTest {
     static final class ClosedOnce extends ServerCall<PutRequest, PutResponse> {
 
         final List<Status.Code> ends = new ArrayList<>();
-int sent;
+        int sent;
 
         @Override
         public void close(Status status, Metadata trailers) {
@@ -207,7 +211,9 @@ int sent;
         public void sendHeaders(Metadata headers) {}
 
         @Override
-        public void sendMessage(PutResponse answer) { sent++; }
+        public void sendMessage(PutResponse answer) {
+            sent++;
+        }
     }
 
     private StreamObserver<KeepLeaseRequest> open() {
