@@ -165,7 +165,7 @@ public final class GrpcPeers implements Outbox {
     void moved(NodeId peer, String from, String to) {
         Optional<PeerLink> link = linkTo(peer, to);
         if (link.isEmpty()) return;
-        link.get().hasMovedTo(Address.parse(to));
+        link.get().moveTo(Address.parse(to));
         moves.cameBack(peer, from, to);
     }
 
@@ -185,7 +185,7 @@ public final class GrpcPeers implements Outbox {
         }
         Optional<Address> logged = Optional.of(address).filter(Address::isFit).map(Address::parse);
         if (links.containsKey(peer)) {
-            logged.ifPresent(links.get(peer)::isLoggedAt);
+            logged.ifPresent(links.get(peer)::useLoggedAddress);
             return;
         }
         var places = new Whereabouts();

@@ -122,7 +122,7 @@ final class PeerLink {
     }
 
     /** The log has an address of the peer. A connection on which the peer has answered stays. */
-    void isLoggedAt(Address address) {
+    void useLoggedAddress(Address address) {
         if (places.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
 
@@ -136,7 +136,7 @@ final class PeerLink {
      * ends a connection. Otherwise two peers that answer only at their old addresses would end each
      * other's connections for ever.
      */
-    void hasMovedTo(Address address) {
+    void moveTo(Address address) {
         places.movedTo(address);
         if (places.toldAt(address)) streamBeside(address).ifPresent(old -> old.end("it has moved"));
     }

@@ -123,7 +123,7 @@ final class Router {
                     Reply.plain(
                             HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
                             "the headers are too long");
-            default -> Reply.plain(HttpResponseStatus.BAD_REQUEST, "this is no HTTP request");
+            default -> Reply.plain(HttpResponseStatus.BAD_REQUEST, "this is not an HTTP request");
         };
     }
 

@@ -36,7 +36,7 @@ record SegmentHeader(long identity, long number, int bytes) {
         }
         if (buffer.getLong(0) != Layout.SEGMENT_MAGIC) {
             throw JournalDamaged.at(
-                    name, 0, "this is no journal segment: its first bytes are wrong");
+                    name, 0, "this is not a journal segment: its first bytes are wrong");
         }
         if (buffer.getInt(Layout.SEGMENT_CRC) != crc(buffer)) {
             throw JournalDamaged.at(name, 0, "the segment's header does not match its checksum");

@@ -157,9 +157,9 @@ final class MovedPeerTest {
         places.loggedAt(before);
         onLoop(link::open);
         assertEquals(before, found.take());
-        onLoop(() -> link.isLoggedAt(now));
+        onLoop(() -> link.useLoggedAddress(now));
         onLoop(() -> assertEquals(before, link.foundAt().orElseThrow(), "it may move later"));
-        onLoop(() -> link.hasMovedTo(now));
+        onLoop(() -> link.moveTo(now));
         assertEquals(now, found.take());
     }
 
@@ -170,12 +170,12 @@ final class MovedPeerTest {
         Address before = node(ITS_DISK);
         Address wrong = node(8);
         places.loggedAt(before);
-        onLoop(() -> link.hasMovedTo(wrong));
+        onLoop(() -> link.moveTo(wrong));
         onLoop(link::open);
         assertEquals(before, found.take());
         onLoop(
                 () -> {
-                    link.hasMovedTo(wrong);
+                    link.moveTo(wrong);
                     assertEquals(Optional.of(before), link.foundAt());
                 });
     }
@@ -187,7 +187,7 @@ final class MovedPeerTest {
         onLoop(
                 () -> {
                     link.open();
-                    link.hasMovedTo(now);
+                    link.moveTo(now);
                     assertEquals(now, places.next());
                 });
     }
