@@ -20,7 +20,8 @@ import java.util.function.Function;
  * timeout. An operation that the cluster refuses for good fails alone. If the stream breaks, the
  * outcome of writes that may have been sent is unknown, and they may take effect after later ones.
  * With {@link KvClient#exactlyOnce()} the client resends them in order under their numbers, and no
- * outcome is unknown before the timeout.
+ * outcome is unknown before the timeout. A get that is sent again after a broken stream may see a
+ * later put that had already taken effect.
  *
  * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until
  * an answer makes room. On the client's event loop, which must not block, the call fails at once
