@@ -52,10 +52,11 @@ final class LogTest extends ClientCases {
         String first = cluster.addresses().get(0);
         client.put(KEY, VALUE);
         cluster.member(1).kill();
-        cluster.elect(cluster.member(2));
-        client.get(KEY); // unlike a put, it may meet the breaking connection
-        for (int i = 0; i < 10; i++) client.put(KEY, VALUE);
+        // A call that meets the breaking connection does not try to make another one.
+        while (lines.isEmpty()) client.statusAsync(first).handle((_, why) -> why).get();
         assertEquals("INFO " + first + " cannot be reached", lines.take());
+        cluster.elect(cluster.member(2));
+        for (int i = 0; i < 10; i++) client.put(KEY, VALUE);
         String second = cluster.addresses().get(1);
         assertEquals("INFO The cluster has a new leader: n2 at " + second, lines.take());
         cluster.member(1).start();
