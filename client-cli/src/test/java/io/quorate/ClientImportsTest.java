@@ -88,6 +88,7 @@ final class ClientImportsTest {
                         "java.lang..",
                         "java.util",
                         "java.util.function..",
+                        "java.util.regex..",
                         "java.util.stream..")
                 .orShould()
                 .callMethod(System.class, "nanoTime")
