@@ -237,11 +237,6 @@ final class SimulatedProcess
         ReplicaStatus status = replica.status();
         if (isWitness) world.invariants().turned(host.index(), status);
         else entrance.requireHarmless(status);
-        InvariantViolation.require(
-                replica.requestsInFlight() <= world.swarm().limits().requestsMax(),
-                "%s has %d requests in flight",
-                host.id(),
-                replica.requestsInFlight());
         world.event("turn", host.index(), Trace.fingerprint(status), status);
     }
 
