@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 
 /**
  * Three members with the memory that they are shipped with, under far more than they can take:
@@ -25,9 +24,6 @@ class OverloadIT {
     /** How long nobody may lead: a machine that has much else to do may take any time. */
     private static final Duration LEADERLESS_MAX =
             Duration.ofSeconds(Integer.getInteger("quorate.overload.leaderless", 3_600));
-
-    /** How long members may take to be done with what was asked of them. */
-    private static final Duration REST = Duration.ofSeconds(60);
 
     private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
 
@@ -59,7 +55,7 @@ class OverloadIT {
                 assertTrue(callers.done() > 0, "some are done");
                 assertTrue(leaderless.longest().compareTo(LEADERLESS_MAX) < 0, replay);
             }
-            for (KvdProcess node : cluster.nodes()) assertIsAtRest(node);
+            cluster.nodes().forEach(KvdProcess::awaitRest);
             // Some of the calls have set limits of the default keyspace.
             cluster.kvctl(0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
             cluster.kvctl(0, "put", "k", "v");
@@ -68,18 +64,5 @@ class OverloadIT {
 
     private static void report(RandomCalls callers, Leaderless leaderless) {
         System.out.println(callers.tally() + ", without a leader " + leaderless.longest());
-    }
-
-    /** Nothing is left of calls that are over: a member that keeps some ends by refusing all. */
-    private static void assertIsAtRest(KvdProcess node) {
-        for (String taken : List.of("calls", "request_bytes", "answer_bytes", "views")) {
-            Pattern none =
-                    Pattern.compile(
-                            "^quorate_server_" + taken + "(\\{.*})? 0(\\.0)?$", Pattern.MULTILINE);
-            node.await(
-                    REST,
-                    "has nothing left of " + taken,
-                    () -> node.page("/metrics").filter(none.asPredicate()).isPresent());
-        }
     }
 }

@@ -33,10 +33,15 @@ public final class Tool {
 
     /** Treats the lack of anything else, such as the rights of root, like a missing program. */
     public static void require(boolean isThere, String what) {
+        expect(isThere, what);
+        Assumptions.assumeTrue(isThere, what);
+    }
+
+    /** The same for a test that can go on without it, and then leaves a part out. */
+    public static void expect(boolean isThere, String what) {
         if (isThere) return;
         String missing = what + " is missing: what needs it is NOT TESTED";
         if ("required".equals(System.getenv("QUORATE_TOOLS"))) throw new AssertionError(missing);
         System.err.println("\n*** " + missing + " ***\n");
-        Assumptions.abort(missing);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Machine;
+import io.quorate.deploy.Tool;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -41,8 +42,8 @@ final class NetworkFaults {
         Set<Blow> possible = EnumSet.noneOf(Blow.class);
         boolean canDrop = isPossible(dropping("--append", "INPUT", FROM_ANYONE, "--sport"));
         boolean canShape = isPossible(shaping("add", "lo"));
-        Loud.unless(canDrop, "NETWORKS CUT IN ONE DIRECTION (root, nsenter, iptables)");
-        Loud.unless(canShape, "SLOW NETWORKS (root, nsenter, tc with tbf)");
+        Tool.expect(canDrop, "a way to cut a network in one direction (root, nsenter, iptables)");
+        Tool.expect(canShape, "a way to slow a network (root, nsenter, tc with tbf)");
         if (canDrop) possible.addAll(EnumSet.of(Blow.DEAF, Blow.MUTE));
         if (canShape) possible.add(Blow.SLOW);
         return possible;

@@ -59,8 +59,11 @@ final class Processes implements Target {
 
     @Override
     public void close() {
-        cluster.close();
-        closeSurroundings();
+        try {
+            cluster.close();
+        } finally {
+            closeSurroundings();
+        }
     }
 
     private void closeSurroundings() {

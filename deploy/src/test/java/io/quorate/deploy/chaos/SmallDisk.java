@@ -2,6 +2,7 @@ package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Distribution;
 import io.quorate.deploy.Machine;
+import io.quorate.deploy.Tool;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,7 +66,7 @@ final class SmallDisk implements AutoCloseable {
         try (var tried = new SmallDisk(Files.createTempDirectory("quorate-disk"))) {
             return tried.mounted.toFile().getUsableSpace() > 0;
         } catch (IOException | UncheckedIOException | AssertionError cannot) {
-            Loud.unless(false, "FULL DISKS (root, mkfs.ext4, mount, loop devices)");
+            Tool.expect(false, "a way to fill a disk (root, mkfs.ext4, mount, loop devices)");
             return false;
         }
     }

@@ -2,6 +2,7 @@ package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Machine;
 import io.quorate.deploy.Place;
+import io.quorate.deploy.Tool;
 
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class Switch implements AutoCloseable {
         try (var tried = new Switch(0)) {
             return tried.sockets().isEmpty();
         } catch (UncheckedIOException | AssertionError cannot) {
-            Loud.unless(false, "PROCESSES WITH NETWORKS OF THEIR OWN (root, ip)");
+            Tool.expect(false, "a way to give processes their own networks (root, ip)");
             return false;
         }
     }

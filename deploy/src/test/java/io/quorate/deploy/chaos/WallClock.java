@@ -1,6 +1,7 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Distribution;
+import io.quorate.deploy.Tool;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,7 +60,7 @@ final class WallClock {
         Optional<Path> found = find();
         boolean isRequired = "required".equals(System.getenv("QUORATE_TOOLS"));
         if (found.isEmpty() && isRequired) throw new AssertionError("no libfaketime");
-        Loud.unless(found.isPresent(), "CLOCKS THAT JUMP (apt-get install faketime)");
+        Tool.expect(found.isPresent(), "libfaketime (apt-get install faketime)");
         return found;
     }
 
