@@ -145,7 +145,7 @@ class FullDiskTest {
         return "VOLUME=%s HTTP=http://127.0.0.1:%d ENDPOINTS=%s\n"
                         .formatted(volume, server.httpPort(), server.clientAddress())
                 + "kvctl() {\n"
-                + "  %s --enable-native-access=ALL-UNNAMED -cp '%s' \\\n"
+                + "  %s -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -cp '%s' \\\n"
                         .formatted(java, System.getProperty("java.class.path"))
                 + "    io.quorate.cli.Kvctl --timeout 60s \"$@\"\n}\nset -e\n";
     }

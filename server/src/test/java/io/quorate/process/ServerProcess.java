@@ -51,6 +51,7 @@ final class ServerProcess implements AutoCloseable {
         command.addAll(launcherOptions());
         command.addAll(
                 List.of(
+                        "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
