@@ -104,7 +104,11 @@ public final class GrpcServers {
         clientConnections =
                 new Connections(
                         connectionsMax,
-                        pipeline -> pipeline.addFirst(turns.join(), new Gathering()));
+                        pipeline ->
+                                pipeline.addFirst(
+                                        turns.join(),
+                                        new Silence(KeepAlive.USUAL),
+                                        new Gathering()));
         var failures = new Failures(links.directory());
         var headers = new Headers(links.self());
         var description = new StatusDescription(links.self(), headers, links.directory(), storage);

@@ -16,22 +16,17 @@ import java.util.concurrent.TimeUnit;
  */
 record KeepAlive(Duration silence, Duration answer, Duration between) {
 
-    /** How long the other end's kernel may take none of the bytes that wait for it. */
-    private static final Duration UNACKNOWLEDGED_MAX = Duration.ofSeconds(50);
-
     static final KeepAlive USUAL =
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
      * An overloaded member reads its clients in turn, so an answer can lie unread for a long time.
-     * The client's kernel still has to acknowledge the question soon, so a vanished machine keeps
-     * its connection for only 80 seconds.
+     * gRPC does not know that. So it only asks, and {@link Silence} closes the connection.
      */
     static final KeepAlive OF_CLIENTS =
-            new KeepAlive(USUAL.silence, Duration.ofMinutes(5), USUAL.between);
+            new KeepAlive(USUAL.silence, Duration.ofDays(1), USUAL.between);
 
     NettyServerBuilder on(NettyServerBuilder server) {
-        Sockets.noticeSilence(server, UNACKNOWLEDGED_MAX);
         return server.keepAliveTime(silence.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(answer.toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveTime(between.toNanos(), TimeUnit.NANOSECONDS)

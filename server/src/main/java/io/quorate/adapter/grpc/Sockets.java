@@ -1,7 +1,6 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -10,8 +9,6 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-
-import java.time.Duration;
 
 /**
  * Uses epoll's sockets where they are available, and NIO's otherwise. They must be of the same kind
@@ -40,11 +37,5 @@ final class Sockets {
     static void noticeSilence(NettyChannelBuilder builder) {
         if (!Epoll.isAvailable()) return;
         builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);
-    }
-
-    /** Makes a server close connections whose other end acknowledges nothing for this long. */
-    static void noticeSilence(NettyServerBuilder builder, Duration time) {
-        if (!Epoll.isAvailable()) return;
-        builder.withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) time.toMillis());
     }
 }
