@@ -1,14 +1,19 @@
 package io.quorate.cli;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.DoneException;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Session;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.client.core.Outcome;
 
 import picocli.CommandLine.Mixin;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /** A subcommand that reads or writes keys, in a session if one is named. */
@@ -90,6 +95,21 @@ abstract class KvCommand extends Subcommand {
             session.keep(open);
         } catch (IOException notKept) {
             failed.addSuppressed(notKept);
+        }
+    }
+
+    /**
+     * Runs a transaction. Empty if it ran but its answer is lost, so that nobody knows whether its
+     * condition held. This has then told the user.
+     */
+    final Optional<TxnResult> decide(Kv store, Txn txn, Streams streams) {
+        try {
+            return Optional.of(store.txn(txn));
+        } catch (DoneException why) {
+            if (txn.compares().isEmpty()) throw why;
+            String facts = "it is unknown whether the condition held; read the keys";
+            complain(Failures.word(why.reason()), Outcome.UNKNOWN, facts, streams);
+            return Optional.empty();
         }
     }
 }

@@ -140,7 +140,10 @@ final class PutCommand extends KvCommand {
                 ifAbsent || ifRevision.isPresent()
                         ? Txn.when(Compare.unchangedSince(put.key(), ifRevision.orElse(0L)))
                         : Txn.when();
-        TxnResult result = store.txn(condition.then(put).otherwise(Txn.read(Keys.of(put.key()))));
+        Txn txn = condition.then(put).otherwise(Txn.read(Keys.of(put.key())));
+        Optional<TxnResult> decided = decide(store, txn, streams);
+        if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
+        TxnResult result = decided.get();
         if (result.results().getFirst() instanceof TxnResult.Put done) {
             return stored(result.header(), done.previous(), streams);
         }

@@ -4,6 +4,8 @@ import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.Transport;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
 
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -86,8 +88,14 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
 
     /** Says on standard error why kvctl itself gave up, in the format that was asked for. */
     final void complain(String reason, String why, Streams streams) {
+        complain(reason, Outcome.NOT_DONE, why, streams);
+    }
+
+    /** The same for any outcome. */
+    final void complain(String reason, Outcome outcome, String why, Streams streams) {
+        String json = Failures.json(spec.name(), reason, outcome, why, LeaderHint.NONE);
         String text = "kvctl " + spec.name() + ": " + why + ".";
-        streams.err().println(wantsJson() ? Failures.json(spec.name(), reason, why) : text);
+        streams.err().println(wantsJson() ? json : text);
     }
 
     /** Whether a shared option is on the command line, before or after the command's name. */

@@ -68,7 +68,9 @@ final class TxnCommand extends KvCommand {
     @Override
     int run(Kv store, Streams streams) throws IOException {
         Txn txn = txn(streams);
-        TxnResult result = store.txn(txn);
+        Optional<TxnResult> decided = decide(store, txn, streams);
+        if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
+        TxnResult result = decided.get();
         if (wantsJson()) {
             var json = new Json().object();
             branch(json, result.branch());
