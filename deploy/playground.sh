@@ -237,8 +237,11 @@ status() {
 }
 
 announce() {
-    local options=
-    if [[ $base != 7100 ]]; then options=" --endpoints $endpoints"; fi # kvctl's default is 7100
+    local options='' contexts=${XDG_CONFIG_HOME:-${HOME-}/.config}/quorate/contexts
+    # kvctl's default is 7100, unless the user has named another cluster.
+    if [[ $base != 7100 || -n ${KVCTL_CONTEXT-}${KVCTL_ENDPOINTS-} || -e $contexts ]]; then
+        options=" --endpoints $endpoints"
+    fi
     echo
     echo "Three nodes are running; data and logs are in $root"
     status || true

@@ -245,6 +245,7 @@ final class Assemble {
     static String run(List<String> command, String variable, String value)
             throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("KVCTL_"));
         builder.environment().put(variable, value);
         Process process = builder.start();
         process.getOutputStream().close();

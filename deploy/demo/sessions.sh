@@ -36,6 +36,7 @@ PATH=$(cd -- "$home/bin" && pwd):$PATH
 work=$(mktemp -d)
 # The playground keeps its data there too; kvctl has the addresses of its own without being told.
 export TMPDIR=$work
+unset KVCTL_CONTEXT
 export KVCTL_ENDPOINTS=127.0.0.1:$((port + 1)),127.0.0.1:$((port + 2)),127.0.0.1:$((port + 3))
 clean() {
     kvctl playground --stop --port "$port" >/dev/null

@@ -178,6 +178,11 @@ final class Globals {
         }
         Predicate<String> isOpen = option -> !winsOverContext(option, commands, streams);
         if (context.isEmpty() && !isOpen.test("--endpoints")) return;
+        boolean isTyped = isTyped("--context", commands) || isTyped("--endpoints", commands);
+        if (!isTyped && !streams.environment().getOrDefault("KVCTL_ENDPOINTS", "").isEmpty()) {
+            throw new ParameterException(
+                    last, "KVCTL_CONTEXT and KVCTL_ENDPOINTS both name a cluster; unset one");
+        }
         try {
             Contexts.find(context, streams.environment()).ifPresent(found -> enter(found, isOpen));
         } catch (IllegalArgumentException wrong) {
@@ -185,10 +190,12 @@ final class Globals {
         }
     }
 
+    private static boolean isTyped(String option, List<CommandLine> commands) {
+        return commands.stream().anyMatch(each -> each.getParseResult().hasMatchedOption(option));
+    }
+
     private boolean winsOverContext(String option, List<CommandLine> commands, Streams streams) {
-        for (CommandLine command : commands) {
-            if (command.getParseResult().hasMatchedOption(option)) return true;
-        }
+        if (isTyped(option, commands)) return true;
         String variable = Kvctl.variable(commands.getFirst().getCommandSpec().findOption(option));
         return context.isEmpty() && !streams.environment().getOrDefault(variable, "").isEmpty();
     }

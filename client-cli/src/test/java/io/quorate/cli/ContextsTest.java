@@ -69,6 +69,9 @@ final class ContextsTest {
         assertWrites(prod, "other", "--keyspace other put --context prod k v");
         assertWrites(prod, "orders", "--context prod shell");
         environment.put("KVCTL_CONTEXT", "prod");
+        environment.put("KVCTL_ENDPOINTS", local.member(1).address());
+        assertEquals(2, Ran.with(environment, new byte[0], "put", "k", "v").code(), "two clusters");
+        environment.remove("KVCTL_ENDPOINTS");
         assertWrites(prod, "other", "shell --keyspace other");
         assertWrites(local, "mine", "--context default put k v");
     }
