@@ -248,7 +248,6 @@
       <id>sim</id>
       <properties>
         <test>SimulationCampaign</test>
-        <jit.level>4</jit.level>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

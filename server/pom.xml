@@ -12,6 +12,11 @@
   <artifactId>quorate-server</artifactId>
   <name>Quorate: kvd</name>
 
+  <properties>
+    <!-- The simulator and the random tests run long enough to gain from the optimising compiler. -->
+    <jit.level>4</jit.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
