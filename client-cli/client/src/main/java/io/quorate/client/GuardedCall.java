@@ -95,7 +95,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
                 Status.INTERNAL.withDescription("an interceptor threw " + thrown).withCause(thrown);
         loop.execute(
                 () -> {
-                    onWire.ifPresent(call -> call.cancel(why.getDescription(), thrown));
+                    onWire.ifPresent(Link::abandon);
                     listener.onClose(why, new Metadata());
                 });
     }
