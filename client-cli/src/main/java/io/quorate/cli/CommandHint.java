@@ -44,7 +44,7 @@ final class CommandHint {
 
     /** Nobody is led by a mere likeness to a command that takes something away or moves it. */
     private static final Set<String> NEVER_GUESSED =
-            Set.of("delete", "compact", "transfer-leader", "remove", "replace", "revoke");
+            Set.of("delete", "compact", "transfer-leader", "remove", "replace", "revoke", "import");
 
     private CommandHint() {}
 

@@ -20,14 +20,18 @@ import java.util.Optional;
  */
 record Health(boolean serves, String leader, List<String> problems) {
 
+    /** A sound member of a busy cluster lacks the writes that are on their way to it. */
+    private static final long LAG_REVISIONS_MAX = 10_000;
+
     /**
      * Asks for a linearizable read first. It waits for an election that is under way, and it
      * unmasks a leader that has lost its majority.
      */
     static Health of(KvClient client, List<String> endpoints) {
         List<String> problems = new ArrayList<>();
+        long confirmed = 0;
         try {
-            confirmedRevision(client);
+            confirmed = confirmedRevision(client);
         } catch (KvException why) {
             if (why.reason() == Reason.CANCELLED) throw why;
             problems.add(Failures.cause(why));
@@ -37,7 +41,7 @@ record Health(boolean serves, String leader, List<String> problems) {
         String leader = best.map(MemberStatus::leader).orElse("");
         boolean serves = problems.isEmpty() && !leader.isEmpty();
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
-            problem(member.id(), statuses).ifPresent(problems::add);
+            problem(member.id(), statuses, confirmed).ifPresent(problems::add);
         }
         return new Health(serves, leader, List.copyOf(problems));
     }
@@ -52,12 +56,16 @@ record Health(boolean serves, String leader, List<String> problems) {
         return client.with(latest).keyspace("default").get(Bytes.utf8("any")).header().revision();
     }
 
-    private static Optional<String> problem(String id, List<MemberStatus> statuses) {
+    private static Optional<String> problem(
+            String id, List<MemberStatus> statuses, long confirmed) {
         Optional<MemberStatus> own =
                 statuses.stream().filter(each -> each.header().node().equals(id)).findFirst();
         if (own.isEmpty()) return Optional.of(id + " does not answer");
         if (own.get().role() == MemberStatus.Role.MENDING) return Optional.of(id + " is mending");
         if (own.get().leader().isEmpty()) return Optional.of(id + " knows no leader");
+        if (confirmed - own.get().header().revision() > LAG_REVISIONS_MAX) {
+            return Optional.of(id + " is catching up");
+        }
         return Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
@@ -113,6 +114,8 @@ final class IncrCommand extends KvCommand {
     private Duration timeLeft(long lease) {
         try {
             return client().leases().timeToLive(lease).left();
+        } catch (OutcomeUnknownException lost) {
+            return Duration.ZERO; // Nothing was written yet, so the next attempt asks again.
         } catch (KvException why) {
             if (why.reason() != Reason.LEASE_NOT_FOUND) throw why;
             return Duration.ZERO;

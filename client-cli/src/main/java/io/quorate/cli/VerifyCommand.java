@@ -197,7 +197,7 @@ final class VerifyCommand extends Subcommand {
         var source = new VerifyReport.Source.Worked(settings, last);
         int code = report(source, last.seen(), last.findings(), run.weakness(last.seen()), streams);
         if (code != ExitCode.DONE && history.isEmpty()) keep(last.seen(), streams);
-        for (String address : run.unread()) {
+        for (String address : rounds.unread()) {
             streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
         }
         return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;

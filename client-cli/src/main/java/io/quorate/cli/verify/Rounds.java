@@ -6,6 +6,8 @@ import io.quorate.verify.History;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Tests a cluster for any time in bounded memory. When the history of a {@link Run} is full, the
@@ -27,6 +29,7 @@ public final class Rounds {
 
     private final KvClient client;
     private final Run.Settings settings;
+    private final Set<String> unread = new TreeSet<>();
     private Optional<Run> current = Optional.empty();
     private long earlierOperations;
     private volatile boolean isStopped;
@@ -59,6 +62,7 @@ public final class Rounds {
             Run run = next(settings.ofRound(number, left));
             long begun = System.nanoTime();
             History seen = run.run();
+            unread.addAll(run.unread());
             left = left.minusNanos(System.nanoTime() - begun);
             List<Finding> findings = Finding.of(seen, settings.model());
             boolean passes = Finding.worst(findings).holds() && run.weakness(seen).isEmpty();
@@ -66,6 +70,11 @@ public final class Rounds {
                 return new Last(number, earlierOperations, run, seen, findings);
             }
         }
+    }
+
+    /** The members that did not answer the last reads of some round. */
+    public List<String> unread() {
+        return List.copyOf(unread);
     }
 
     private synchronized Run next(Run.Settings round) {

@@ -5,6 +5,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.Keys;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Outcome;
@@ -31,6 +32,9 @@ public final class Run {
 
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
+
+    /** How often a run asks for its lease while the answers get lost. */
+    private static final int GRANTS_MAX = 3;
 
     /**
      * How long a client pauses after a failure, so that it does not repeat a request that is
@@ -133,13 +137,24 @@ public final class Run {
         return leftBehind;
     }
 
+    /** A leader may die during the grant. A lease that was granted unnoticed ends by itself. */
+    private long grantLease() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return client.leases().grant(settings.time().plus(LEFT_BEHIND)).lease();
+            } catch (OutcomeUnknownException lost) {
+                if (attempt == GRANTS_MAX) throw lost;
+            }
+        }
+    }
+
     /**
      * Runs, and then deletes the keys.
      *
      * @throws KvException if the run could not begin
      */
     public History run() throws InterruptedException {
-        long lease = client.leases().grant(settings.time().plus(LEFT_BEHIND)).lease();
+        long lease = grantLease();
         try (var members = new Members(client, settings.addresses(), System.nanoTime())) {
             var store = new Store(settings.prefix(), lease);
             load(members, store);
