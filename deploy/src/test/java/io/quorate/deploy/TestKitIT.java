@@ -161,6 +161,7 @@ final class TestKitIT {
 
     @Nested
     @WithDocker
+    @Timeout(600)
     final class WithTheImage {
 
         private static final String IMAGE = "quorate.image";

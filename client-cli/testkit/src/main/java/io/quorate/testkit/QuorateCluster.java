@@ -142,7 +142,13 @@ public final class QuorateCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
-        nodes.forEach(Node::close);
+        // JUnit interrupts a test that times out, and an interrupted thread cannot reach Docker.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            client.close();
+            nodes.forEach(Node::close);
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt();
+        }
     }
 }
