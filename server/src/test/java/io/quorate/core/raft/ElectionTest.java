@@ -167,6 +167,18 @@ class ElectionTest {
                 n1.receives(3, append(2, 0, 0, 0)));
     }
 
+    @Test
+    void aCandidateWhoseElectionTimesOutKeepsItsVote() {
+        var n1 = Servers.follower(1);
+        n1.ticks(600);
+        n1.receives(2, new PreVoteReply(2, true));
+        n1.persisted();
+        n1.ticks(600);
+        assertEquals(
+                List.of("send n3 RequestVoteReply term=2 denied"),
+                n1.receives(3, requestVote(2, 0, 0)));
+    }
+
     /** Thesis 9.6: a pre-vote changes neither term nor vote, on either side. */
     @Test
     void aPreVoteChangesNothing() {

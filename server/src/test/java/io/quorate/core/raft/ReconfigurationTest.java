@@ -116,6 +116,8 @@ class ReconfigurationTest {
         n1.persisted();
         n1.receives(2, matched(2, 3));
         assertFalse(n1.receives(4, matched(2, 1)).toString().contains("joint"));
+        n1.ticks(5);
+        assertFalse(n1.status().members().isJoint());
         assertTrue(n1.receives(4, matched(2, 3)).toString().contains("joint{n1 n2 n3 (n4)+}"));
     }
 
