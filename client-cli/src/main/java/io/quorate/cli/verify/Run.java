@@ -88,6 +88,7 @@ public final class Run {
     }
 
     private final Settings settings;
+    private final Runnable pace;
     private final KvClient client;
     private final Recording recording = new Recording();
     private final Lists lists;
@@ -103,6 +104,12 @@ public final class Run {
      * @param client sends the requests that only the leader serves; the caller closes it
      */
     public Run(KvClient client, Settings settings) {
+        this(client, settings, () -> {});
+    }
+
+    /** The same with a task that each client runs before each turn, and that may make it wait. */
+    public Run(KvClient client, Settings settings, Runnable pace) {
+        this.pace = pace;
         this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         this.settings = settings;
         // Fewer lists than registers, so that several clients append to the same list.
@@ -213,6 +220,7 @@ public final class Run {
     private void work(Caller caller, List<Runnable> exercises, long end) {
         try {
             for (int turn = 1; goesOn(end); turn++) {
+                pace.run();
                 if (turn % (settings.load().singleRequests() + 1) == 0) {
                     exercises.getFirst().run();
                     Collections.rotate(exercises, -1);

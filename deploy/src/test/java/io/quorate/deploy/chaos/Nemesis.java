@@ -20,10 +20,12 @@ final class Nemesis {
 
     private final Target target;
     private final Timeline timeline;
+    private final Lull lull;
 
-    Nemesis(Target target, Timeline timeline) {
+    Nemesis(Target target, Timeline timeline, Lull lull) {
         this.target = target;
         this.timeline = timeline;
+        this.lull = lull;
     }
 
     /** Inflicts a fault, mends it, and waits until the cluster is as before. */
@@ -87,15 +89,22 @@ final class Nemesis {
 
     /** Waits until all members are there and ready, and writes are acknowledged. */
     void settle() {
-        target.members().forEach(Nemesis::awaitReady);
+        target.members().forEach(this::awaitReady);
         awaitWrites();
     }
 
-    private static void awaitReady(Member member) {
+    /** A member that has started catches up under the full load. */
+    private void awaitReady(Member member) {
+        if (member.pages().isReady()) return;
+        lull.during(() -> awaitPage(member, "/livez"));
+        awaitPage(member, "/readyz");
+    }
+
+    private static void awaitPage(Member member, String path) {
         Patience.await(
-                member.id() + " is ready",
+                member.id() + " answers " + path,
                 () -> {
-                    if (member.pages().isReady()) return true;
+                    if (member.pages().page(path).isPresent()) return true;
                     if (member.isThere()) return false;
                     throw new AssertionError(member.id() + " has ended by itself");
                 });

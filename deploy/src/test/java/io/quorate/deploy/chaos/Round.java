@@ -44,13 +44,14 @@ final class Round {
 
     /** Plays it to its end, and judges. */
     Result play() {
+        var lull = new Lull();
         try (var client = client();
-                var writers = new Writers(target.addresses(), timeline);
-                var counters = new Counters(target.addresses())) {
-            var run = new Run(client, mixed());
+                var writers = new Writers(target.addresses(), timeline, lull);
+                var counters = new Counters(target.addresses(), lull)) {
+            var run = new Run(client, mixed(), lull::heed);
             var mixed = CompletableFuture.supplyAsync(() -> history(run));
             try {
-                var nemesis = new Nemesis(target, timeline);
+                var nemesis = new Nemesis(target, timeline, lull);
                 nemesis.settle();
                 Schedule.of(seed, target.blows()).forEach(nemesis::inflict);
             } finally {

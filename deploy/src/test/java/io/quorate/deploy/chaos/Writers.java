@@ -40,6 +40,7 @@ final class Writers implements AutoCloseable {
 
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final Timeline timeline;
+    private final Lull lull;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicLong highestRevision = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
@@ -49,8 +50,9 @@ final class Writers implements AutoCloseable {
      *
      * @param addresses the members'; each writer begins with another of them
      */
-    Writers(List<String> addresses, Timeline timeline) {
+    Writers(List<String> addresses, Timeline timeline, Lull lull) {
         this.timeline = timeline;
+        this.lull = lull;
         for (int number = 0; number < WRITERS; number++) {
             List<String> endpoints = new ArrayList<>(addresses);
             Collections.rotate(endpoints, number);
@@ -71,6 +73,7 @@ final class Writers implements AutoCloseable {
     }
 
     private void put(KvClient client, int writer, int sequence) {
+        lull.heed();
         String key = PREFIX + writer + String.format("/%08d", sequence);
         String value = "value of " + key;
         long beganNanos = timeline.now();
