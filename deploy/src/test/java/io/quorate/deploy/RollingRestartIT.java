@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /** All nodes are stopped and started, one after the other, and no application notices. */
+@Alone
 class RollingRestartIT {
 
     private static final int ROUNDS = Integer.getInteger("quorate.restarts", 3);

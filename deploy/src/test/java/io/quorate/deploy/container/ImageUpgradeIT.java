@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.RangeQuery;
+import io.quorate.deploy.Alone;
 import io.quorate.deploy.Gaps;
 import io.quorate.deploy.PatientClient;
 import io.quorate.deploy.SteadyClients;
@@ -18,6 +19,7 @@ import java.util.Locale;
 /** A cluster is brought to another version, container by container, as its user would do it. */
 @WithDocker
 @Timeout(600)
+@Alone
 class ImageUpgradeIT {
 
     private static final String VERSION =
