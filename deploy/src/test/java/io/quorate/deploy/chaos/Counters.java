@@ -8,6 +8,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Txn;
 import io.quorate.deploy.PatientClient;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ final class Counters implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final long PACE_MILLIS = 10;
 
+    /** An increment outlasts a restart of all members, for which the nemesis waits minutes. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     private final AtomicLongArray counted = new AtomicLongArray(COUNTERS);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final KvClient plain;
@@ -39,7 +43,7 @@ final class Counters implements AutoCloseable {
         plain = PatientClient.of(String.join(",", addresses));
         for (int i = 0; i < CLIENTS; i++) {
             int counter = i % COUNTERS;
-            KvClient client = plain.exactlyOnce();
+            KvClient client = plain.with(plain.options().withTimeout(PATIENCE)).exactlyOnce();
             clients.add(
                     CompletableFuture.runAsync(
                             () -> count(client, counter), Thread.ofVirtual()::start));
@@ -71,7 +75,7 @@ final class Counters implements AutoCloseable {
         }
     }
 
-    /** Ends the counting; an increment that nobody answered for a minute is an error here. */
+    /** Ends the counting; an increment that nobody answered in time is an error here. */
     void stop() {
         stopped.countDown();
         try {
