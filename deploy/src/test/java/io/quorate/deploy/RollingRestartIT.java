@@ -1,5 +1,6 @@
 package io.quorate.deploy;
 
+import io.quorate.testkit.process.FreePorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,7 +35,7 @@ class RollingRestartIT {
                 for (KvdProcess node : cluster.nodes()) {
                     clients.gaps().take();
                     assertEquals(STOPPED_WELL, node.terminate(), node::id);
-                    cluster.start(node);
+                    cluster.start(node, "--advertise-client", advertised(node, round));
                     node.awaitReady();
                     Gaps.Window window = clients.gaps().take();
                     longest.add(window.longestMillis());
@@ -64,5 +65,10 @@ class RollingRestartIT {
                     longest.getLast(),
                     longest.get(longest.size() / 2));
         }
+    }
+
+    /** After every second round, hints lead nowhere, so the members have to hand writes on. */
+    private static String advertised(KvdProcess node, int round) {
+        return round % 2 == 0 ? node.clientAddress() : "127.0.0.1:" + FreePorts.take();
     }
 }

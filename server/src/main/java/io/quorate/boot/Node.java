@@ -65,7 +65,7 @@ public final class Node implements AutoCloseable {
     private static final long STOP_SECONDS_MAX = 5;
 
     /** How long clients of a stopping node may take to get their answers. */
-    private static final long ANSWER_MILLIS_MAX = 1_000;
+    private static final long ANSWER_MILLIS_MAX = 2_000;
 
     /** How many election timeouts a stopping leader waits until another member leads. */
     private static final int HAND_OVER_TIMEOUTS = 4;

@@ -73,6 +73,9 @@ public final class GrpcServers {
     private final CallMemory memory = CallMemory.ofProcess();
     private final ViewReads reads;
     private final LeaderLine line;
+    private final HandingOn handingOn;
+    private final Pipelines pipelines;
+    private final PeerService fromPeers;
     private final Connections peerConnections =
             new Connections(PEER_CONNECTIONS_MAX, pipeline -> pipeline.addFirst(new Gathering()));
 
@@ -136,10 +139,12 @@ public final class GrpcServers {
                         failures,
                         watches,
                         System::nanoTime);
-        var pipelines =
+        pipelines =
                 new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
         var tracing = new CallTracing(calls);
         line = new LeaderLine(loop, links::otherLeader, memory.buffers());
+        handingOn = new HandingOn(loop, line, failures, links.self().clusterId());
+        fromPeers = new PeerService(links, arrivals);
         var bounding = new Bounding(memory, failures);
         var meantForHere = new MeantForHere(links.self().clusterId());
         clients =
@@ -149,7 +154,7 @@ public final class GrpcServers {
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(Metered.factory(memory, loop))
-                        .intercept(new HandingOn(loop, line, failures, links.self().clusterId()))
+                        .intercept(handingOn)
                         .intercept(bounding)
                         .intercept(meantForHere)
                         .addService(
@@ -190,7 +195,7 @@ public final class GrpcServers {
                         .maxConnectionIdle(PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
-                        .addService(new PeerService(links, arrivals));
+                        .addService(fromPeers);
         for (ServerServiceDefinition service : clients.getServices()) {
             ofPeers.addService(
                     ServerInterceptors.interceptForward(service, meantForHere, bounding));
@@ -268,21 +273,32 @@ public final class GrpcServers {
                 isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
-    /** Refuses new calls. */
+    /** Refuses new calls, and ends the streams of writes after their answers. */
     public void stop() {
         health.enterTerminalState();
         clients.shutdown();
+        peers.shutdown();
+        loop.execute(handingOn::stop);
+        loop.execute(pipelines::stop);
     }
 
-    /** Waits a short time until clients have their answers, and ends all open calls. */
+    /**
+     * Ends all open calls. It waits a short time until clients have their answers, and as long for
+     * the members that have handed calls on.
+     */
     public void stopNow(long waitMillis) {
+        end(clients, waitMillis);
+        loop.execute(line::close);
+        loop.execute(fromPeers::stop);
+        end(peers, waitMillis);
+    }
+
+    private static void end(Server server, long waitMillis) {
         try {
-            clients.awaitTermination(waitMillis, TimeUnit.MILLISECONDS);
+            server.awaitTermination(waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        clients.shutdownNow();
-        loop.execute(line::close);
-        peers.shutdownNow();
+        server.shutdownNow();
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.adapter.grpc;
 
+import io.quorate.replica.Failure;
+import java.util.LinkedHashSet;
+import java.util.List;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -67,6 +70,8 @@ final class HandingOn implements ServerInterceptor {
     private final LeaderLine line;
     private final Failures failures;
     private final long clusterId;
+    private final Set<Relay<?, ?>> streams = new LinkedHashSet<>();
+    private boolean isStopping;
 
     HandingOn(EventLoop loop, LeaderLine line, Failures failures, long clusterId) {
         this.loop = loop;
@@ -85,6 +90,15 @@ final class HandingOn implements ServerInterceptor {
         if (line.toLeader().isEmpty()) return next.startCall(call, headers);
         call.request(1);
         return new Undecided<>(call, headers, next);
+    }
+
+    /**
+     * Hands on no more calls, and ends each stream after the leader's answers to what it has got. A
+     * stream would otherwise go on until this node cuts it, with writes on their way.
+     */
+    void stop() {
+        isStopping = true;
+        List.copyOf(streams).forEach(stream -> stream.cutShort(new Failure.ShuttingDown()));
     }
 
     /** A call that this node keeps or hands on when its first message has come. */
@@ -108,9 +122,12 @@ final class HandingOn implements ServerInterceptor {
         }
 
         private ServerCall.Listener<Q> decide(Q first) {
-            Optional<LeaderLine.Way> leader = onlyReads(first) ? Optional.empty() : line.toLeader();
+            if (isStopping || onlyReads(first)) return keep();
+            Optional<LeaderLine.Way> leader = line.toLeader();
             if (leader.isEmpty()) return keep();
-            return new Relay<>(loop, call, leader.get(), failures, clusterId);
+            var relay = new Relay<>(loop, call, leader.get(), failures, clusterId);
+            if (!relay.isUnary()) streams.add(relay);
+            return relay;
         }
 
         private ServerCall.Listener<Q> keep() {
@@ -130,11 +147,13 @@ final class HandingOn implements ServerInterceptor {
 
         @Override
         public void onCancel() {
+            decided.ifPresent(streams::remove);
             decided.ifPresent(ServerCall.Listener::onCancel);
         }
 
         @Override
         public void onComplete() {
+            decided.ifPresent(streams::remove);
             decided.ifPresent(ServerCall.Listener::onComplete);
         }
     }

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc;
 
+import java.util.List;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -53,6 +54,12 @@ final class PeerService extends PeerGrpc.PeerImplBase {
     @Override
     public StreamObserver<PeerFrame> exchange(StreamObserver<PeerWelcome> responses) {
         return new Inbound((ServerCallStreamObserver<PeerWelcome>) responses);
+    }
+
+    /** Ends the streams of all peers. */
+    void stop() {
+        Status why = Status.UNAVAILABLE.withDescription("the member is stopping");
+        List.copyOf(open.values()).forEach(stream -> stream.refuse(why));
     }
 
     /**

@@ -351,7 +351,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                         .sum();
         unanswered(kept - unansweredBytes);
         results(-resultBytes);
-        pipelines.ended();
+        pipelines.ended(this);
     }
 
     /**

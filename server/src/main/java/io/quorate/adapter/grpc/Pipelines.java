@@ -1,5 +1,8 @@
 package io.quorate.adapter.grpc;
 
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.List;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -37,7 +40,7 @@ final class Pipelines {
     private final PastGets past;
     private final CallListener calls;
     private final CallMemory memory;
-    private int streams;
+    private final Set<PipelineStream> streams = new LinkedHashSet<>();
 
     Pipelines(
             Executor loop,
@@ -61,18 +64,24 @@ final class Pipelines {
 
     StreamObserver<PipelineRequest> open(ServerCallStreamObserver<PipelineResponse> call) {
         var stream = new PipelineStream(this, call);
-        if (streams == STREAMS_MAX) {
+        if (streams.size() == STREAMS_MAX) {
             stream.refuse(failures.of(new Failure.Overloaded("streams")));
         } else {
-            streams++;
+            streams.add(stream);
             stream.begin(Metered.ofCall());
         }
         return stream;
     }
 
     /** A stream has ended. */
-    void ended() {
-        streams--;
+    void ended(PipelineStream stream) {
+        streams.remove(stream);
+    }
+
+    /** Ends each stream after its answers, so that its client knows that the rest is not done. */
+    void stop() {
+        StatusRuntimeException why = status(new Failure.ShuttingDown());
+        List.copyOf(streams).forEach(stream -> stream.endWith(why));
     }
 
     CallListener calls() {

@@ -51,8 +51,8 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     /** Whether the leader may still get messages. */
     private boolean isOpen = true;
 
-    /** Whether the client has sent a message for which there was no room. */
-    private boolean isCutShort;
+    /** Why this node hands on no more of the stream. */
+    private Optional<Failure> cutShortBy = Optional.empty();
 
     /** Begins to relay a call whose first message was asked for. */
     Relay(
@@ -78,10 +78,10 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
         leader.start(this.new Answers(), headers);
         leader.request(1);
-        if (!isUnary()) Metered.ofCall().whenTooMuch(this::cutShort);
+        if (!isUnary()) Metered.ofCall().whenTooMuch(() -> cutShort(Bounding.TOO_MANY_REQUESTS));
     }
 
-    private boolean isUnary() {
+    boolean isUnary() {
         return client.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
     }
 
@@ -102,9 +102,9 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
      * Hands on nothing more of a stream. The client may be refused only after the leader's answers
      * to everything before, because it takes what has no answer for not done.
      */
-    private void cutShort() {
+    void cutShort(Failure why) {
         if (!isOpen) return;
-        isCutShort = true;
+        cutShortBy = Optional.of(why);
         onHalfClose();
     }
 
@@ -151,8 +151,8 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
 
     private void ended(Status status, Metadata trailers) {
         patience.cancel(false);
-        if (status.isOk() && isCutShort) {
-            refuse(failures.of(Bounding.TOO_MANY_REQUESTS));
+        if (status.isOk() && cutShortBy.isPresent()) {
+            refuse(failures.of(cutShortBy.get()));
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {

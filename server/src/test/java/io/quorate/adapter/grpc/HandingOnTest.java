@@ -46,6 +46,7 @@ final class HandingOnTest {
     private final BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
     private Server leader;
     private LeaderLine line;
+    private HandingOn handingOn;
     private Server follower;
     private ManagedChannel channel;
 
@@ -61,6 +62,7 @@ final class HandingOnTest {
                         Member.Standing.VOTER);
         line = new LeaderLine(loop.loop, () -> Optional.of(member), memory.buffers());
         var failures = new Failures(new PeerDirectory());
+        handingOn = new HandingOn(loop.loop, line, failures, 1);
         follower =
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)
@@ -69,7 +71,7 @@ final class HandingOnTest {
                         .directExecutor()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.factory(memory, loop.loop))
-                        .intercept(new HandingOn(loop.loop, line, failures, 1))
+                        .intercept(handingOn)
                         .intercept(new Bounding(memory, failures))
                         .addService(new KvGrpc.KvImplBase() {})
                         .build()
@@ -126,14 +128,25 @@ final class HandingOnTest {
         assertTrue(handedOn.poll(30, TimeUnit.SECONDS) != null, "nothing handed on within 30 s");
         requests.onNext(put(5 * BYTES_MAX));
         assertEquals(2, ((PipelineResponse) next()).getResultsCount());
-        assertIsRefused();
+        assertIsRefused(ErrorReason.OVERLOADED);
+    }
+
+    @Test
+    void aFollowerThatStopsEndsAStreamAfterTheAnswersToWhatTheLeaderGot() throws InterruptedException {
+        StreamObserver<PipelineRequest> requests = open();
+        requests.onNext(put(10));
+        assertTrue(handedOn.poll(30, TimeUnit.SECONDS) != null, "nothing handed on within 30 s");
+        loop.run(handingOn::stop);
+        requests.onNext(put(10));
+        assertEquals(1, ((PipelineResponse) next()).getResultsCount());
+        assertIsRefused(ErrorReason.SHUTTING_DOWN);
     }
 
     @Test
     void theFirstBatchOfAStreamMayBeTheOneWithoutRoom() throws InterruptedException {
         open().onNext(put(5 * BYTES_MAX));
         assertEquals(1, ((PipelineResponse) next()).getResultsCount());
-        assertIsRefused();
+        assertIsRefused(ErrorReason.OVERLOADED);
     }
 
     @Test
@@ -150,9 +163,9 @@ final class HandingOnTest {
         assertEquals("completed", next());
     }
 
-    private void assertIsRefused() throws InterruptedException {
+    private void assertIsRefused(ErrorReason reason) throws InterruptedException {
         var why = (StatusRuntimeException) next();
-        assertEquals(ErrorReason.OVERLOADED, Failures.detail(Failures.rpc(why)).getReason());
+        assertEquals(reason, Failures.detail(Failures.rpc(why)).getReason());
     }
 
     private StreamObserver<PipelineRequest> open() {
