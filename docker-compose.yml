@@ -4,7 +4,8 @@
 #   docker-compose exec n1 kvctl put greeting 'hello, world'
 #
 # QUORATE_BASE replaces the base image debian:bookworm-slim. QUORATE_CLIENT_PORT_1 and
-# QUORATE_HTTP_PORT_1 (to _3) set other ports of the host.
+# QUORATE_HTTP_PORT_1 (to _3) set other ports of the host. KVD_JAVA_OPTS gives the nodes options
+# for the JVM, such as another -Xmx.
 #
 # --profile observe adds Prometheus (127.0.0.1:9090) and Grafana with a dashboard (127.0.0.1:3000).
 version: "3.8"
@@ -24,6 +25,7 @@ x-node: &node
 
 x-environment: &environment
   KVD_INITIAL_CLUSTER: n1=n1:7201,n2=n2:7201,n3=n3:7201
+  KVD_JAVA_OPTS: ${KVD_JAVA_OPTS:-}
   KVCTL_ENDPOINTS: n1:7101,n2:7101,n3:7101
 
 services:

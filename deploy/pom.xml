@@ -159,11 +159,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <excludes>
+            <!-- Each build has one round of chaos, on containers. This one runs if it is named. -->
+            <exclude>**/ChaosIT.java</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <systemPropertyVariables>
             <quorate.distribution>${project.build.directory}/quorate</quorate.distribution>
           </systemPropertyVariables>
           <environmentVariables>
-            <KVD_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level}</KVD_JAVA_OPTS>
+            <!-- At its usual low priority the compiler gets no turn beside other tests, and the nodes
+                 would interpret their code for the whole test. -->
+            <KVD_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level} -XX:CompilerThreadPriority=0</KVD_JAVA_OPTS>
+            <KVCTL_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level}</KVCTL_JAVA_OPTS>
             <!-- Its container that cleans up after others would have to be pulled. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <!-- The engine is this machine's. Where /.dockerenv is, and the engine was never started

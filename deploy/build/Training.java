@@ -157,7 +157,7 @@ final class Training {
                             "8MiB");
             builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
             builder.environment().keySet().removeIf(name -> name.startsWith("KV"));
-            builder.environment().put("KVD_JAVA_OPTS", dumpTo(list));
+            builder.environment().put("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + dumpTo(list));
             process = builder.start();
         }
 

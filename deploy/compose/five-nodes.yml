@@ -19,6 +19,7 @@ x-node: &node
 
 x-environment: &environment
   KVD_INITIAL_CLUSTER: n1=n1:7201,n2=n2:7201,n3=n3:7201,n4=n4:7201,n5=n5:7201
+  KVD_JAVA_OPTS: ${KVD_JAVA_OPTS:-}
   KVCTL_ENDPOINTS: n1:7101,n2:7101,n3:7101,n4:7101,n5:7101
 
 services:

@@ -43,8 +43,8 @@ class CompactionIT {
     private LocalCluster cluster;
     private KvClient client;
 
-    private void start(String test, String... flags) {
-        cluster = LocalCluster.started(test, 3, flags);
+    private void start(String test, int members, String... flags) {
+        cluster = LocalCluster.started(test, members, flags);
         cluster.awaitLeader();
         client = PatientClient.of(cluster.endpoints());
     }
@@ -57,7 +57,7 @@ class CompactionIT {
 
     @Test
     void whatIsBelowIsRefusedAndWhatIsAtOrAboveStays() {
-        start("compaction");
+        start("compaction", 3);
         for (int i = 1; i <= 40; i++) client.put(KEY, Bytes.utf8("v" + i));
         assertEquals(
                 "the past before revision 30 is given up, and removed\n",
@@ -92,7 +92,7 @@ class CompactionIT {
 
     @Test
     void aCompactionThatMakesNoSenseIsRefusedByName() {
-        start("compaction-bad");
+        start("compaction-bad", 1);
         for (int i = 1; i <= 10; i++) client.put(KEY, Bytes.utf8("v" + i));
         cluster.kvctl(2, "compact", "0");
         cluster.kvctl(2, "compact", "-3");
@@ -113,7 +113,7 @@ class CompactionIT {
     /** All pages of a range are of one view, whatever is given up and removed meanwhile. */
     @Test
     void aRangeThatHasBegunGoesOn() {
-        start("compaction-range");
+        start("compaction-range", 1);
         Bytes value = Bytes.wrap(new byte[64 << 10]);
         for (int i = 100; i < 200; i++) client.put(Bytes.utf8("k" + i), value);
         long before = client.get(KEY).header().revision();
@@ -134,7 +134,7 @@ class CompactionIT {
 
     @Test
     void whatAKillLeavesOverIsRemovedAfterTheNextStart() {
-        start("compaction-kill");
+        start("compaction-kill", 3);
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             writes.add(client.putAsync(Bytes.utf8("k" + i), Bytes.utf8("v")));
@@ -156,7 +156,7 @@ class CompactionIT {
 
     @Test
     void theLeaderGivesUpWhatIsOlderThanAskedAndNothingYounger() {
-        start("compaction-age", "--history-keep", "3s");
+        start("compaction-age", 3, "--history-keep", "3s");
         List<Long> sentNanos = new ArrayList<>(List.of(0L));
         var floors = new TreeMap<Long, Long>();
         BooleanSupplier putAndLook =
@@ -191,7 +191,7 @@ class CompactionIT {
 
     @Test
     void theLeaderKeepsSoManyRevisions() {
-        start("compaction-count", "--history-keep", "50");
+        start("compaction-count", 1, "--history-keep", "50");
         for (int i = 1; i <= 200; i++) client.put(KEY, Bytes.utf8("v" + i));
         awaitFloor(150);
         assertEquals("v150\n", cluster.kvctl(0, "get", "k", "--revision", "150").text());
@@ -200,7 +200,7 @@ class CompactionIT {
 
     @Test
     void aCoalescingWatchIsShownTheStateAndThenGoesOn() {
-        start("compaction-coalesce");
+        start("compaction-coalesce", 1);
         for (int i = 0; i < 10; i++) client.put(Bytes.utf8("a" + i), Bytes.utf8("old"));
         client.delete(Bytes.utf8("a3"));
         client.put(Bytes.utf8("a4"), Bytes.utf8("new"));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
@@ -134,6 +135,8 @@ class ConsoleIT {
     /** Reads for as long as it is let, so that there is something to show. */
     private static final class Reader implements AutoCloseable {
 
+        private static final Duration PAUSE = Duration.ofMillis(10);
+
         private final KvClient client;
         private final Thread thread;
         private volatile boolean isStopped;
@@ -149,7 +152,10 @@ class ConsoleIT {
         }
 
         private void read() {
-            while (!isStopped) client.get(Bytes.utf8("user/1001"));
+            while (!isStopped) {
+                client.get(Bytes.utf8("user/1001"));
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
         }
 
         @Override

@@ -39,7 +39,8 @@ class ExactlyOnceIT {
             List<Worker> workers = new ArrayList<>();
             for (int i = 0; i < WORKERS; i++) workers.add(new Worker(client, i / 2, goOn));
             List<CompletableFuture<Void>> running = new ArrayList<>();
-            for (Worker worker : workers) running.add(CompletableFuture.runAsync(worker));
+            for (Worker worker : workers)
+                running.add(CompletableFuture.runAsync(worker, Thread.ofVirtual()::start));
             try {
                 for (int kill = 0; kill < KILLS; kill++) killLeader(cluster, workers);
             } finally {
@@ -119,6 +120,7 @@ class ExactlyOnceIT {
         @Override
         public void run() {
             while (goOn.get()) {
+                Lull.heed();
                 Optional<KeyValue> before = client.get(key(counter)).kv();
                 long revision = before.map(KeyValue::modRevision).orElse(0L);
                 Bytes next = Bytes.utf8(Long.toString(number(before) + 1));

@@ -22,7 +22,8 @@ public final class KvdProcess implements AutoCloseable {
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
-    private static final int POLL_MILLIS = 10;
+    private static final long POLL_NANOS_MIN = Duration.ofMillis(25).toNanos();
+    private static final long POLL_NANOS_MAX = Duration.ofMillis(400).toNanos();
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
 
@@ -184,14 +185,15 @@ public final class KvdProcess implements AutoCloseable {
         return process.isPresent() && process.get().isAlive();
     }
 
-    /** Waits until it answers linearizable reads. */
+    /** Waits until it answers linearizable reads. It catches up under the full load. */
     void awaitReady() {
+        awaitLive();
         await(START_DEADLINE, "is ready", this::isReady);
     }
 
     /** Waits until it answers its liveness page, quorum or not. */
     void awaitLive() {
-        await(START_DEADLINE, "is live", () -> page("/livez").isPresent());
+        Lull.during(() -> await(START_DEADLINE, "is live", () -> page("/livez").isPresent()));
     }
 
     /**
@@ -200,9 +202,11 @@ public final class KvdProcess implements AutoCloseable {
      */
     void awaitRest() {
         if (!distribution.equals(Distribution.home())) return;
+        String first = page("/metrics").orElse("");
         for (String taken : TAKEN_BY_CLIENTS) {
             String gauge = "quorate_server_" + taken;
             var isZero = Pattern.compile("(?m)^" + gauge + " 0(\\.0)?$").asPredicate();
+            if (isZero.test(first)) continue;
             await(
                     REST_DEADLINE,
                     "has " + gauge + " back at 0",
@@ -331,13 +335,20 @@ public final class KvdProcess implements AutoCloseable {
         pages.close();
     }
 
-    /** Waits for a claim about this node to become true, while its process lives. */
+    /**
+     * Waits for a claim about this node to become true, while its process lives. It pauses longer
+     * after a costly question, such as one for the metrics, so that the node gets on with its work.
+     */
     void await(Duration deadline, String claim, BooleanSupplier isTrue) {
         Process running = process.orElseThrow();
         long end = System.nanoTime() + deadline.toNanos();
         try {
-            while (!isTrue.getAsBoolean()) {
-                if (running.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            for (long asked = System.nanoTime();
+                    !isTrue.getAsBoolean();
+                    asked = System.nanoTime()) {
+                long took = System.nanoTime() - asked;
+                long pause = Math.clamp(4 * took, POLL_NANOS_MIN, POLL_NANOS_MAX);
+                if (running.waitFor(pause, TimeUnit.NANOSECONDS)) {
                     throw new AssertionError(
                             id + " ended with " + running.exitValue() + "\n" + logTail());
                 }

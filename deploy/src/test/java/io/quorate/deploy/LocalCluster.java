@@ -136,8 +136,13 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until a living node leads, and returns it. */
     KvdProcess awaitLeader() {
         List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
-        alive.getFirst().await(ELECTION_DEADLINE, "or another leads", () -> leader().isPresent());
-        return leader().orElseGet(this::awaitLeader);
+        List<KvdProcess> found = new ArrayList<>();
+        alive.getFirst()
+                .await(
+                        ELECTION_DEADLINE,
+                        "or another leads",
+                        () -> leader().map(found::add).isPresent());
+        return found.getFirst();
     }
 
     /** Waits until a change of the members is over, by the account of whoever leads. */

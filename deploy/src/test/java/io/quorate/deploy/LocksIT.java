@@ -130,6 +130,7 @@ class LocksIT {
         try (KvClient own = client()) {
             KvClient known = own.exactlyOnce();
             while (!isOver.get()) {
+                Lull.heed();
                 try (HeldLock lock = own.locks().lock(Bytes.utf8("counting"))) {
                     int found =
                             Integer.parseInt(text(known.get(counter).kv().orElseThrow().value()));

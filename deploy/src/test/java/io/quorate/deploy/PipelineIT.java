@@ -69,6 +69,7 @@ class PipelineIT {
         public void run() {
             try (var pipeline = client.pipeline()) {
                 for (long i = 0; i < PUTS_MIN || goOn.get(); i++) {
+                    Lull.heed();
                     var put = pipeline.put(KEY, value(i));
                     var _ = put.thenRun(answered::incrementAndGet);
                     puts.add(put);

@@ -19,14 +19,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes new keys for as long as it is let, each once, some at a time, and remembers what became of
- * each. Thread-safe.
+ * each. It writes at full speed while the test waits for writes and a little beyond, so that the
+ * next fault meets writes on their way. Otherwise it leaves the machine to the nodes. Thread-safe.
  */
 final class RecordingWriter implements AutoCloseable {
 
     private static final int LANES = 4;
+    private static final int HURRIED_BEYOND = 200;
+    private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     /** Far more than it takes: it says that nothing moves, not that a machine is slow. */
@@ -36,6 +40,7 @@ final class RecordingWriter implements AutoCloseable {
     private final NavigableMap<String, String> acknowledged = new ConcurrentSkipListMap<>();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
     private final AtomicLong highestRevision = new AtomicLong();
+    private final AtomicLong hurried = new AtomicLong();
     private final Semaphore progress = new Semaphore(0);
     private final Queue<Long> nanosOfPuts = new ConcurrentLinkedQueue<>();
     private final List<Thread> lanes = new ArrayList<>();
@@ -57,6 +62,8 @@ final class RecordingWriter implements AutoCloseable {
 
     private void write(String prefix) {
         for (int sequence = 0; !stopped; sequence++) {
+            if (hurried.get() <= 0) LockSupport.parkNanos(PAUSE.toNanos());
+            Lull.heed();
             String key = prefix + String.format("%08d", sequence);
             String value = "value of " + key;
             long began = System.nanoTime();
@@ -77,12 +84,14 @@ final class RecordingWriter implements AutoCloseable {
 
     private void acknowledge(String key, String value) {
         acknowledged.put(key, value);
+        hurried.decrementAndGet();
         progress.release();
     }
 
     /** Waits until so many writes are acknowledged from now on. */
     void awaitAcknowledged(int more) {
         progress.drainPermits();
+        hurried.set(more + HURRIED_BEYOND);
         try {
             if (!progress.tryAcquire(more, PROGRESS_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import org.junit.jupiter.api.Assumptions;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -66,12 +64,9 @@ final class Release {
     private static Path sources(String commit) {
         String git = Tool.of("git", "git").toString();
         String project = Distribution.project().toString();
-        if (Machine.run(git, "-C", project, "rev-parse", "--is-shallow-repository")
-                .equals("true")) {
-            String missing = "a shallow clone has no " + commit + ": upgrades are NOT TESTED";
-            System.err.println("\n*** " + missing + " ***\n");
-            return Assumptions.abort(missing);
-        }
+        String isShallow = Machine.run(git, "-C", project, "rev-parse", "--is-shallow-repository");
+        Tool.require(
+                isShallow.equals("false"), "the history of the repository (git fetch --unshallow)");
         Path sources = Distribution.freshDirectory("release-" + commit);
         String archive = sources.resolve("sources.tar").toString();
         Machine.run(git, "-C", project, "archive", "--output", archive, commit);

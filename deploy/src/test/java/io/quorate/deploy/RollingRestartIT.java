@@ -1,10 +1,10 @@
 package io.quorate.deploy;
 
-import io.quorate.testkit.process.FreePorts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
+import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -18,10 +18,12 @@ import io.quorate.client.core.Floors;
 import io.quorate.client.core.Floors.Place;
 import io.quorate.client.core.Reason;
 
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sessions across real processes: a member that is behind one shows it nothing stale. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 class SessionIT {
 
@@ -47,11 +50,14 @@ class SessionIT {
     private KvClient client;
     private KvClient near;
 
-    @BeforeEach
-    void start(TestInfo test) {
-        String name = "session-" + test.getTestMethod().orElseThrow().getName();
-        cluster = LocalCluster.started(name, 3);
+    @BeforeAll
+    void start() {
+        cluster = LocalCluster.started("session", 3);
         directory = cluster.node("n1").dataDir().getParent();
+    }
+
+    @BeforeEach
+    void connect() {
         leader = cluster.awaitLeader();
         follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().get();
         client = client(cluster.endpoints(), Duration.ofSeconds(20));
@@ -59,8 +65,13 @@ class SessionIT {
     }
 
     @AfterEach
-    void stop() {
+    void disconnect() {
         opened.forEach(KvClient::close);
+        opened.clear();
+    }
+
+    @AfterAll
+    void stop() {
         cluster.close();
     }
 

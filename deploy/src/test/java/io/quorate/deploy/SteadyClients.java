@@ -82,6 +82,7 @@ public final class SteadyClients implements AutoCloseable {
         @Override
         public void run() {
             do {
+                Lull.heed();
                 if (atOnce == 1) callAndWait(nextKey());
                 else callAll();
             } while (goesOn());

@@ -34,10 +34,10 @@ class UpgradeIT {
         try (var cluster = LocalCluster.of("upgrade", 3)) {
             for (KvdProcess node : cluster.nodes()) node.install(first);
             cluster.startAll();
+            String kept = writeOfEachKind(cluster);
             try (var clients = new SteadyClients(List.of(cluster.endpoints().split(",", -1)));
                     var client = PatientClient.of(cluster.endpoints())) {
                 clients.awaitWarmUp();
-                String kept = writeOfEachKind(cluster);
                 KvdProcess n1 = cluster.node("n1");
                 KvdProcess n2 = cluster.node("n2");
                 KvdProcess n3 = cluster.node("n3");

@@ -2,6 +2,7 @@ package io.quorate.deploy.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.deploy.Alone;
 import io.quorate.deploy.container.WithDocker;
 
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Containers of the image under all that a seed draws, while clients work on them. */
 @WithDocker
+@Alone
 class ContainerChaosIT {
 
     @Test

@@ -6,6 +6,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.Txn;
+import io.quorate.deploy.Lull;
 import io.quorate.deploy.PatientClient;
 
 import java.time.Duration;
@@ -34,12 +35,10 @@ final class Counters implements AutoCloseable {
     private final AtomicLongArray counted = new AtomicLongArray(COUNTERS);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final KvClient plain;
-    private final Lull lull;
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
 
     /** Begins to count. */
-    Counters(List<String> addresses, Lull lull) {
-        this.lull = lull;
+    Counters(List<String> addresses) {
         plain = PatientClient.of(String.join(",", addresses));
         for (int i = 0; i < CLIENTS; i++) {
             int counter = i % COUNTERS;
@@ -61,7 +60,7 @@ final class Counters implements AutoCloseable {
     private void count(KvClient client, int counter) {
         try {
             do {
-                lull.heed();
+                Lull.heed();
                 Optional<KeyValue> before = client.get(key(counter)).kv();
                 long revision = before.map(KeyValue::modRevision).orElse(0L);
                 Bytes next = Bytes.utf8(Long.toString(number(before) + 1));

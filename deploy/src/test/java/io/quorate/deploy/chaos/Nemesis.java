@@ -1,5 +1,6 @@
 package io.quorate.deploy.chaos;
 
+import io.quorate.deploy.Lull;
 import io.quorate.deploy.chaos.Timeline.Role;
 import io.quorate.deploy.chaos.Timeline.Struck;
 
@@ -20,12 +21,10 @@ final class Nemesis {
 
     private final Target target;
     private final Timeline timeline;
-    private final Lull lull;
 
-    Nemesis(Target target, Timeline timeline, Lull lull) {
+    Nemesis(Target target, Timeline timeline) {
         this.target = target;
         this.timeline = timeline;
-        this.lull = lull;
     }
 
     /** Inflicts a fault, mends it, and waits until the cluster is as before. */
@@ -96,7 +95,7 @@ final class Nemesis {
     /** A member that has started catches up under the full load. */
     private void awaitReady(Member member) {
         if (member.pages().isReady()) return;
-        lull.during(() -> awaitPage(member, "/livez"));
+        Lull.during(() -> awaitPage(member, "/livez"));
         awaitPage(member, "/readyz");
     }
 

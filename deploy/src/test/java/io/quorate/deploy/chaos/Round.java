@@ -6,6 +6,7 @@ import io.quorate.cli.verify.Run;
 import io.quorate.client.DigestComparison;
 import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.Lull;
 import io.quorate.deploy.PatientClient;
 import io.quorate.verify.History;
 import io.quorate.verify.Operation;
@@ -44,14 +45,13 @@ final class Round {
 
     /** Plays it to its end, and judges. */
     Result play() {
-        var lull = new Lull();
         try (var client = client();
-                var writers = new Writers(target.addresses(), timeline, lull);
-                var counters = new Counters(target.addresses(), lull)) {
-            var run = new Run(client, mixed(), lull::heed);
+                var writers = new Writers(target.addresses(), timeline);
+                var counters = new Counters(target.addresses())) {
+            var run = new Run(client, mixed(), Lull::heed);
             var mixed = CompletableFuture.supplyAsync(() -> history(run));
             try {
-                var nemesis = new Nemesis(target, timeline, lull);
+                var nemesis = new Nemesis(target, timeline);
                 nemesis.settle();
                 Schedule.of(seed, target.blows()).forEach(nemesis::inflict);
             } finally {

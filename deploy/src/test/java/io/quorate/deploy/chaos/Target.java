@@ -25,7 +25,8 @@ interface Target extends AutoCloseable {
     int HTTP = 7301;
 
     /** Who lives for seconds is spared the compiler that pays off after minutes. */
-    Map<String, String> SHORT_LIFE = Map.of("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    Map<String, String> SHORT_LIFE =
+            Map.of("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:CompilerThreadPriority=0");
 
     /** Its members; always the same. */
     List<Member> members();

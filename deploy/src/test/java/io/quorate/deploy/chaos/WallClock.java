@@ -58,8 +58,6 @@ final class WallClock {
 
     private static Optional<Path> library() {
         Optional<Path> found = find();
-        boolean isRequired = "required".equals(System.getenv("QUORATE_TOOLS"));
-        if (found.isEmpty() && isRequired) throw new AssertionError("no libfaketime");
         Tool.expect(found.isPresent(), "libfaketime (apt-get install faketime)");
         return found;
     }
@@ -98,6 +96,7 @@ final class WallClock {
                 "LD_PRELOAD", library + "/libfaketimeMT.so.1",
                 "FAKETIME_TIMESTAMP_FILE", offset + "/" + OFFSET,
                 "FAKETIME_NO_CACHE", "1",
+                "NO_FAKE_STAT", "1", // The class archive fits only jars with their true times.
                 "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                 "FAKETIME_FORCE_MONOTONIC_FIX", "0"); // with it, timed waits of a JVM end at once
     }

@@ -9,6 +9,7 @@ import io.quorate.client.PutResult;
 import io.quorate.client.RangePage;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.Lull;
 import io.quorate.deploy.PatientClient;
 import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
@@ -40,7 +41,6 @@ final class Writers implements AutoCloseable {
 
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final Timeline timeline;
-    private final Lull lull;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicLong highestRevision = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
@@ -50,9 +50,8 @@ final class Writers implements AutoCloseable {
      *
      * @param addresses the members'; each writer begins with another of them
      */
-    Writers(List<String> addresses, Timeline timeline, Lull lull) {
+    Writers(List<String> addresses, Timeline timeline) {
         this.timeline = timeline;
-        this.lull = lull;
         for (int number = 0; number < WRITERS; number++) {
             List<String> endpoints = new ArrayList<>(addresses);
             Collections.rotate(endpoints, number);
@@ -73,7 +72,7 @@ final class Writers implements AutoCloseable {
     }
 
     private void put(KvClient client, int writer, int sequence) {
-        lull.heed();
+        Lull.heed();
         String key = PREFIX + writer + String.format("/%08d", sequence);
         String value = "value of " + key;
         long beganNanos = timeline.now();

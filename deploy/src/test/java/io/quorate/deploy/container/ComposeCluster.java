@@ -145,7 +145,7 @@ final class ComposeCluster implements AutoCloseable {
 
     private static void pass() {
         try {
-            if (NEVER.await(200, TimeUnit.MILLISECONDS)) throw new AssertionError();
+            if (NEVER.await(500, TimeUnit.MILLISECONDS)) throw new AssertionError();
         } catch (InterruptedException stopped) {
             throw new AssertionError("interrupted", stopped);
         }

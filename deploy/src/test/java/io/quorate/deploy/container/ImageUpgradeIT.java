@@ -7,6 +7,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.Alone;
 import io.quorate.deploy.Gaps;
+import io.quorate.deploy.Lull;
 import io.quorate.deploy.PatientClient;
 import io.quorate.deploy.SteadyClients;
 
@@ -39,7 +40,7 @@ class ImageUpgradeIT {
             for (String node : cluster.nodes()) {
                 assertEquals(Image.VERSION, cluster.inspect(node, VERSION));
                 cluster.compose("up", "--no-build", "--no-deps", "--detach", node).orFail();
-                cluster.awaitHealthy(node);
+                Lull.during(() -> cluster.awaitHealthy(node));
                 assertEquals(Image.NEXT_VERSION, cluster.inspect(node, VERSION));
             }
             Gaps.Window window = clients.gaps().take();

@@ -1,5 +1,7 @@
 package io.quorate.deploy.container;
 
+import io.quorate.deploy.Tool;
+
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -11,8 +13,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Tests that run wherever a Docker engine answers, and say so loudly where none does. If {@code
- * QUORATE_ENGINE} is set, as by {@code .ci/run}, an engine has answered, and the tests always run.
+ * Tests that run wherever a Docker engine answers, and say so loudly where none does. Where tools
+ * are required, they fail without one.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -26,13 +28,10 @@ public @interface WithDocker {
 
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-            boolean hasAnswered = System.getenv("QUORATE_ENGINE") != null;
-            if (ANSWERS || hasAnswered)
-                return ConditionEvaluationResult.enabled("a Docker engine answers");
-            String reason =
-                    "NO DOCKER ENGINE ANSWERS: " + context.getDisplayName() + " IS LEFT OUT";
-            System.err.println("\n**** " + reason + " ****\n");
-            return ConditionEvaluationResult.disabled(reason);
+            Tool.expect(ANSWERS, "a Docker engine (deploy/ci/docker-engine.sh)");
+            return ANSWERS
+                    ? ConditionEvaluationResult.enabled("a Docker engine answers")
+                    : ConditionEvaluationResult.disabled("no Docker engine answers");
         }
     }
 }

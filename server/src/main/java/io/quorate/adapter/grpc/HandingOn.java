@@ -1,8 +1,5 @@
 package io.quorate.adapter.grpc;
 
-import io.quorate.replica.Failure;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -10,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.netty.channel.EventLoop;
+import io.quorate.replica.Failure;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.ElectionsGrpc;
@@ -22,6 +20,8 @@ import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.wire.RedirectHeader;
 
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package io.quorate.adapter.grpc;
 
-import java.util.List;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -16,6 +15,7 @@ import io.quorate.replica.Arrivals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

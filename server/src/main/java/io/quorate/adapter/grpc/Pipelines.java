@@ -1,8 +1,5 @@
 package io.quorate.adapter.grpc;
 
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -21,6 +18,9 @@ import io.quorate.v1.PipelineResult;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;

@@ -132,7 +132,8 @@ final class HandingOnTest {
     }
 
     @Test
-    void aFollowerThatStopsEndsAStreamAfterTheAnswersToWhatTheLeaderGot() throws InterruptedException {
+    void aFollowerThatStopsEndsAStreamAfterTheAnswersToWhatTheLeaderGot()
+            throws InterruptedException {
         StreamObserver<PipelineRequest> requests = open();
         requests.onNext(put(10));
         assertTrue(handedOn.poll(30, TimeUnit.SECONDS) != null, "nothing handed on within 30 s");
