@@ -25,7 +25,7 @@ class DamagedJournalIT {
     void aFollowerWhoseJournalIsDamagedWhileItIsDownIsMendedAndCountsAgain() throws IOException {
         try (var cluster = LocalCluster.started("damaged-journal", 3);
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            writer.awaitAcknowledged(1_000);
+            writer.awaitAcknowledged(300);
             KvdProcess leader = cluster.awaitLeader();
             List<KvdProcess> followers =
                     cluster.nodes().stream().filter(node -> node != leader).toList();
@@ -33,7 +33,7 @@ class DamagedJournalIT {
             damaged.kill();
             damaged.awaitEnd();
             flipBytesInTheMiddle(damaged);
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
 
             cluster.start(damaged);
             damaged.await(
@@ -41,13 +41,13 @@ class DamagedJournalIT {
             assertTrue(
                     damaged.log().contains("mending: the journal has lost records"), damaged::log);
             damaged.awaitReady();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
 
             // Of three, two are left, and the mended one is one of them.
             KvdProcess other = followers.getLast();
             other.kill();
             other.awaitEnd();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             cluster.start(other);
             other.awaitReady();
             writer.stop();

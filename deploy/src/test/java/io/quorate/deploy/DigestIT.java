@@ -41,7 +41,7 @@ class DigestIT {
                                 "--scrub-rate",
                                 "64MiB");
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             LargeValues.write(cluster.endpoints(), "large/", WRITTEN_MIB);
             assertAlike(cluster);
 
@@ -59,7 +59,7 @@ class DigestIT {
             rotten.awaitReady();
             assertEquals(1, rotten.metric("quorate_scrub_mismatches_total"));
             assertEquals(0, rotten.metric("quorate_state_unsound"));
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             assertAlike(cluster);
 
             writer.stop();

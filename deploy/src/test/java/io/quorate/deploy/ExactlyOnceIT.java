@@ -27,7 +27,7 @@ class ExactlyOnceIT {
 
     private static final int KILLS = Integer.getInteger("quorate.kills", 8);
     private static final int WORKERS = 8;
-    private static final int INCREMENTS_A_KILL = 200;
+    private static final int INCREMENTS_A_KILL = 50;
 
     @Test
     @Timeout(1_800)

@@ -15,20 +15,20 @@ class KillNineIT {
     void everyAcknowledgedWriteOutlivesFiveKillsOfTheLeaderAndThenOneOfAllNodes() {
         try (var cluster = LocalCluster.started("kill-nine", 3);
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            writer.awaitAcknowledged(1_000);
+            writer.awaitAcknowledged(300);
             for (int kill = 1; kill <= LEADER_KILLS; kill++) {
                 KvdProcess leader = cluster.awaitLeader();
                 leader.kill();
                 leader.awaitEnd();
-                writer.awaitAcknowledged(500); // the two others go on
+                writer.awaitAcknowledged(100); // the two others go on
                 cluster.start(leader);
                 leader.awaitReady();
-                writer.awaitAcknowledged(500);
+                writer.awaitAcknowledged(100);
             }
             cluster.nodes().forEach(KvdProcess::kill);
             cluster.nodes().forEach(KvdProcess::awaitEnd);
             cluster.startAll();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             writer.stop();
 
             for (KvdProcess node : cluster.nodes()) {

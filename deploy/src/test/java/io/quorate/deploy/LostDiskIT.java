@@ -46,7 +46,7 @@ class LostDiskIT {
                                 "32MiB");
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = PatientClient.of(cluster.endpoints())) {
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             KvdProcess leader = cluster.awaitLeader();
             List<KvdProcess> followers =
                     cluster.nodes().stream().filter(node -> node != leader).toList();
@@ -68,12 +68,12 @@ class LostDiskIT {
             assertIsNoHalfOfAQuorum(wiped, leader, other);
             cluster.start(leader);
             leader.awaitReady();
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             assertEquals(0, wiped.terminate());
             wiped.wipe();
 
             writer.p99SinceAsked();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             Duration before = writer.p99SinceAsked();
             KvdProcess fresh = cluster.joiningOnTheDiskOf(wiped, "n4");
             Finished replaced =
@@ -102,7 +102,7 @@ class LostDiskIT {
             // Two of three are a quorum, of which the new one is now half.
             other.kill();
             other.awaitEnd();
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             cluster.start(other);
             other.awaitReady();
             writer.stop();

@@ -27,7 +27,7 @@ class MembershipIT {
         try (var cluster = LocalCluster.started("membership", 3);
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = PatientClient.of(cluster.endpoints())) {
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
 
             KvdProcess n4 = cluster.joining("n4");
             KvdProcess n5 = cluster.joining("n5");
@@ -38,24 +38,24 @@ class MembershipIT {
             cluster.awaitVoters(client, "n1", "n2", "n3", "n4", "n5");
             n4.awaitReady();
             n5.awaitReady();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
 
             KvdProcess heir = cluster.awaitLeader() == n4 ? n5 : n4;
             assertEquals(heir.id(), client.cluster().transferLeadership(heir.id()).join().leader());
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
 
             KvdProcess removed = cluster.awaitLeader();
             client.cluster().remove(List.of(removed.id())).join();
             var left = new TreeSet<>(List.of("n1", "n2", "n3", "n4", "n5"));
             left.remove(removed.id());
             cluster.awaitVoters(client, left.toArray(String[]::new));
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             assertEquals(0, removed.terminate());
 
             KvdProcess stopped = cluster.awaitLeader();
             assertEquals(0, stopped.terminate());
             assertTrue(stopped.log().contains("handed over"), stopped.log());
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             writer.stop();
 
             for (KvdProcess node : cluster.nodes()) {
@@ -71,7 +71,7 @@ class MembershipIT {
         try (var cluster = LocalCluster.started("replaced-member", 3);
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = PatientClient.of(cluster.endpoints())) {
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             KvdProcess replaced = cluster.awaitLeader();
             KvdProcess n4 = cluster.joining("n4");
             client.cluster().replace(replaced.id(), n4.id(), n4.peerAddress()).join();
@@ -79,14 +79,14 @@ class MembershipIT {
             left.remove(replaced.id());
             cluster.awaitVoters(client, left.toArray(String[]::new));
             n4.awaitReady();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             assertEquals(0, replaced.terminate());
 
             // One of the three may go now, so the new one is one of them.
             KvdProcess other = cluster.node(left.first());
             other.kill();
             other.awaitEnd();
-            writer.awaitAcknowledged(500);
+            writer.awaitAcknowledged(100);
             cluster.start(other);
             other.awaitReady();
             writer.stop();

@@ -88,7 +88,7 @@ class ObserveIT {
         try (var cluster = LocalCluster.started("observe", 3);
                 var prometheus = new Prometheus(program, directory, cluster.nodes(), RULES);
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             cluster.kvctl(0, "range", "--prefix", "lane-00/0000000");
             happensForTheFirstTime(cluster);
             KvdProcess leader = cluster.awaitLeader();

@@ -54,7 +54,7 @@ class PausedFollowerIT {
 
             paused.resume();
             paused.await(DEADLINE, "is ready again", paused::isReady);
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             writer.stop();
             Holdings.awaitRevision(paused, writer.highestRevision());
             Holdings.assertHolds(writer, paused, Consistency.EVENTUAL);

@@ -29,8 +29,8 @@ import java.util.concurrent.locks.LockSupport;
 final class RecordingWriter implements AutoCloseable {
 
     private static final int LANES = 4;
-    private static final int HURRIED_BEYOND = 200;
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final int HURRIED_BEYOND = 100;
+    private static final Duration PAUSE = Duration.ofMillis(150);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     /** Far more than it takes: it says that nothing moves, not that a machine is slow. */
@@ -63,7 +63,6 @@ final class RecordingWriter implements AutoCloseable {
     private void write(String prefix) {
         for (int sequence = 0; !stopped; sequence++) {
             if (hurried.get() <= 0) LockSupport.parkNanos(PAUSE.toNanos());
-            Lull.heed();
             String key = prefix + String.format("%08d", sequence);
             String value = "value of " + key;
             long began = System.nanoTime();

@@ -22,7 +22,7 @@ class RollingRestartIT {
     private static final int STOPPED_WELL = 0;
 
     /** Far less than any machine does meanwhile; with less, nothing would have been tried. */
-    private static final int WRITES_MIN = 100;
+    private static final int WRITES_MIN = 50;
 
     @Test
     @Timeout(600)

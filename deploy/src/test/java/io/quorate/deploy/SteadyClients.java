@@ -5,6 +5,7 @@ import io.quorate.client.GetResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.PutResult;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -60,6 +61,9 @@ public final class SteadyClients implements AutoCloseable {
             Collections.rotate(rotated, number);
             KvClient client = KvClient.of(rotated.toArray(String[]::new));
             clients.add(client);
+            // The first call of a process loads gRPC, which takes seconds on a busy machine.
+            client.with(client.options().withTimeout(Duration.ofSeconds(WARM_UP_SECONDS)))
+                    .get(Bytes.utf8(PREFIX));
             var application = new Application(client, PREFIX + number, AT_ONCE.get(number));
             applications.add(Thread.ofVirtual().start(application));
         }

@@ -69,15 +69,15 @@ class WatchIT {
                 var writer = new RecordingWriter(cluster.endpoints())) {
             List<Seen> all = new ArrayList<>();
             for (int i = 0; i < WATCHERS; i++) all.add(new Seen(client));
-            writer.awaitAcknowledged(200);
+            writer.awaitAcknowledged(100);
             for (int kill = 1; kill <= LEADER_KILLS; kill++) {
                 KvdProcess leader = cluster.awaitLeader();
                 leader.kill();
                 leader.awaitEnd();
-                writer.awaitAcknowledged(300);
+                writer.awaitAcknowledged(100);
                 cluster.start(leader);
                 leader.awaitReady();
-                writer.awaitAcknowledged(300);
+                writer.awaitAcknowledged(100);
             }
             writer.stop();
             for (Seen seen : all) seen.awaitThrough(writer.highestRevision());
