@@ -227,7 +227,7 @@ public final class CallMachine {
                 yield elsewhere(now);
             }
             case NOT_DONE ->
-                    switch (Remedy.of(refused.reason())) {
+                    switch (refused.reason().remedy()) {
                         case NONE -> fail(undone(), refused.reason(), refused.message());
                         case TIME -> overloaded(now, refused.retryAfterNanos());
                         case NAMED_MEMBER -> follow(now, refused);

@@ -230,7 +230,7 @@ public final class PipelineMachine<O> {
                 yield again(failed);
             }
             case NOT_DONE -> {
-                if (Remedy.of(why) != Remedy.NONE) yield again(failed);
+                if (why.remedy() != Remedy.NONE) yield again(failed);
                 yield List.of(tell(failed, failed.undone(), why, refusal.message()));
             }
         };
@@ -258,7 +258,7 @@ public final class PipelineMachine<O> {
         if (why.reason() == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, why.clusterId());
         note(why.reason(), why.message());
         unanswered.streamEnded(Piped::turnedAway);
-        Remedy remedy = Remedy.of(why.reason());
+        Remedy remedy = why.reason().remedy();
         if (isClosed || remedy == Remedy.NONE) {
             state = State.IDLE;
             Reason reason = isClosed ? Reason.CANCELLED : why.reason();

@@ -7,87 +7,97 @@ package io.quorate.client.core;
  */
 public enum Reason {
     /** Only the leader takes this request, and another member leads. */
-    NOT_LEADER,
+    NOT_LEADER(Remedy.NAMED_MEMBER),
     /** The member that was asked knows no leader. */
-    NO_LEADER,
+    NO_LEADER(Remedy.ANOTHER_MEMBER),
     /** A queue or a table of the member, or of this client, is full. */
-    OVERLOADED,
+    OVERLOADED(Remedy.TIME),
     /** The request breaks a rule or a limit. Repeating it does not help. */
-    INVALID,
+    INVALID(Remedy.NONE),
     /** This release of the server does not support the request. */
-    UNSUPPORTED,
+    UNSUPPORTED(Remedy.NONE),
     /** The keyspace does not exist. */
-    KEYSPACE_NOT_FOUND,
+    KEYSPACE_NOT_FOUND(Remedy.NONE),
     /** The leader stepped down, or the time ran out, before the write was answered. */
-    OUTCOME_UNKNOWN,
+    OUTCOME_UNKNOWN(Remedy.ANOTHER_MEMBER),
     /** The member's disk has no room for more log. Reads still work. */
-    NO_SPACE,
+    NO_SPACE(Remedy.ANOTHER_MEMBER), // A leader without room hands over.
     /** The member is stopping. */
-    SHUTTING_DOWN,
+    SHUTTING_DOWN(Remedy.ANOTHER_MEMBER),
     /** No majority confirmed in time that the member's answer would be current. */
-    NOT_CONFIRMED,
+    NOT_CONFIRMED(Remedy.ANOTHER_MEMBER),
     /** An earlier change of the members or of the leader is still under way. */
-    CHANGE_IN_PROGRESS,
+    CHANGE_IN_PROGRESS(Remedy.TIME),
     /** Too few of the voters that would remain after the change are up. */
-    WOULD_LOSE_QUORUM,
+    WOULD_LOSE_QUORUM(Remedy.NONE),
     /** Too few of the voters that would remain after the change have a sound state. */
-    WOULD_LOSE_SOUND_MAJORITY,
+    WOULD_LOSE_SOUND_MAJORITY(Remedy.NONE),
     /** The members do not allow this change of them. The message says why. */
-    UNFIT_CHANGE,
+    UNFIT_CHANGE(Remedy.NONE),
     /** The leader did not find a successor in time, and has given up. */
-    NOT_HANDED_OVER,
+    NOT_HANDED_OVER(Remedy.NONE),
     /** The request names a revision that does not exist yet. */
-    FUTURE_REVISION,
+    FUTURE_REVISION(Remedy.NONE),
     /** The member did not catch up with the session in time. */
-    BEHIND,
+    BEHIND(Remedy.NAMED_MEMBER),
     /** The session's token belongs to another cluster. */
-    FOREIGN_TOKEN,
+    FOREIGN_TOKEN(Remedy.NONE),
     /**
      * The session's token is from another epoch: the cluster was restored from a snapshot in
      * between. Begin a new session.
      */
-    OTHER_EPOCH,
+    OTHER_EPOCH(Remedy.NONE),
     /** The session's token contains a revision that the cluster has not reached. */
-    FUTURE_FLOOR,
+    FUTURE_FLOOR(Remedy.NONE),
     /** The operation would look at more keys, or hold more bytes, than one operation may. */
-    TOO_LARGE,
+    TOO_LARGE(Remedy.NONE),
     /**
      * The cluster does not know the registered client: it expired or was forgotten. Its writes that
      * have no answer may have taken effect.
      */
-    CLIENT_UNKNOWN,
+    CLIENT_UNKNOWN(Remedy.NONE),
     /** An earlier write of this ordered client has not taken effect yet. */
-    SEQUENCE_SKIPPED,
+    SEQUENCE_SKIPPED(Remedy.TIME),
     /** The cluster has answered this write before, and has not kept the result. */
-    ANSWER_NOT_KEPT,
+    ANSWER_NOT_KEPT(Remedy.NONE),
     /** A compaction removed the requested history. */
-    COMPACTED,
+    COMPACTED(Remedy.NONE),
     /** The lease does not exist. It may have ended. */
-    LEASE_NOT_FOUND,
+    LEASE_NOT_FOUND(Remedy.NONE),
     /** A lease with this id already exists. */
-    LEASE_EXISTS,
+    LEASE_EXISTS(Remedy.NONE),
     /** The client no longer holds the lock that the request's fence names. */
-    FENCE_STALE,
+    FENCE_STALE(Remedy.NONE),
     /** The member's state is damaged or differs from the majority's, and is being replaced. */
-    STATE_UNSOUND,
+    STATE_UNSOUND(Remedy.ANOTHER_MEMBER),
     /** The members' states differ, and no majority agrees on one. The cluster takes no writes. */
-    STATES_DIVIDED,
+    STATES_DIVIDED(Remedy.TIME),
     /** A keyspace with this name already exists. */
-    KEYSPACE_EXISTS,
+    KEYSPACE_EXISTS(Remedy.NONE),
     /** The keyspace has reached one of its limits, or the cluster its limit on keyspaces. */
-    KEYSPACE_FULL,
+    KEYSPACE_FULL(Remedy.NONE),
     /** The member belongs to another cluster than the one that the request is meant for. */
-    WRONG_CLUSTER,
+    WRONG_CLUSTER(Remedy.ANOTHER_MEMBER),
     /** The client could not connect to any member. */
-    UNREACHABLE,
+    UNREACHABLE(Remedy.ANOTHER_MEMBER),
     /** The connection broke before the answer came. */
-    CONNECTION_LOST,
+    CONNECTION_LOST(Remedy.ANOTHER_MEMBER),
     /** The call's timeout ended. */
-    DEADLINE_PASSED,
+    DEADLINE_PASSED(Remedy.ANOTHER_MEMBER),
     /** The caller cancelled the call or closed the client. */
-    CANCELLED,
+    CANCELLED(Remedy.ANOTHER_MEMBER),
     /** The server's answer does not follow the protocol. */
-    PROTOCOL_BROKEN,
+    PROTOCOL_BROKEN(Remedy.NONE),
     /** A newer member's reason, which this client does not know. The facts have its words. */
-    OTHER
+    OTHER(Remedy.NONE);
+
+    private final Remedy remedy;
+
+    Reason(Remedy remedy) {
+        this.remedy = remedy;
+    }
+
+    Remedy remedy() {
+        return remedy;
+    }
 }

@@ -212,52 +212,10 @@ public final class WatchMachine<E> {
         if (reason == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, refusal.clusterId());
         lastReason = reason;
         note(message);
-        return switch (reason) {
-            case INVALID,
-                    UNSUPPORTED,
-                    KEYSPACE_NOT_FOUND,
-                    FUTURE_REVISION,
-                    COMPACTED,
-                    FOREIGN_TOKEN,
-                    OTHER_EPOCH,
-                    FUTURE_FLOOR,
-                    TOO_LARGE,
-                    CLIENT_UNKNOWN,
-                    ANSWER_NOT_KEPT,
-                    LEASE_NOT_FOUND,
-                    LEASE_EXISTS,
-                    FENCE_STALE,
-                    KEYSPACE_EXISTS,
-                    KEYSPACE_FULL,
-                    PROTOCOL_BROKEN,
-                    OTHER ->
-                    fail(now, reason, message);
-            case WRONG_CLUSTER ->
-                    hasBegun && routing.clusterId() != clusterId
-                            ? fail(now, reason, message)
-                            : openNext(now);
-            case NOT_LEADER,
-                    NO_LEADER,
-                    OVERLOADED,
-                    OUTCOME_UNKNOWN,
-                    NO_SPACE,
-                    SHUTTING_DOWN,
-                    NOT_CONFIRMED,
-                    CHANGE_IN_PROGRESS,
-                    WOULD_LOSE_QUORUM,
-                    WOULD_LOSE_SOUND_MAJORITY,
-                    UNFIT_CHANGE,
-                    NOT_HANDED_OVER,
-                    BEHIND,
-                    SEQUENCE_SKIPPED,
-                    STATE_UNSOUND,
-                    STATES_DIVIDED,
-                    UNREACHABLE,
-                    CONNECTION_LOST,
-                    DEADLINE_PASSED,
-                    CANCELLED ->
-                    openNext(now);
-        };
+        boolean isClusterReplaced =
+                reason == Reason.WRONG_CLUSTER && hasBegun && routing.clusterId() != clusterId;
+        if (isClusterReplaced || reason.remedy() == Remedy.NONE) return fail(now, reason, message);
+        return openNext(now);
     }
 
     private List<WatchEffect<E>> broken(long now, String message) {
