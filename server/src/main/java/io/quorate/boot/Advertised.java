@@ -14,7 +14,7 @@ final class Advertised {
     /** Warnings for the operator; empty if there are none. */
     static List<String> warnings(KvdConfig config) {
         List<String> warnings = new ArrayList<>();
-        HostPort client = config.advertiseClient();
+        HostPort client = config.addresses().advertiseClient();
         HostPort peer = config.advertisePeer();
         if (isLoopback(client) && !isLoopback(peer)) {
             warnings.add(
@@ -39,7 +39,7 @@ final class Advertised {
     /** Warnings about members that the operator calls moved and the log does not know. */
     static List<String> strangers(KvdConfig config, Members members) {
         if (members.isEmpty()) return List.of();
-        return config.movedTo().keySet().stream()
+        return config.addresses().movedTo().keySet().stream()
                 .filter(id -> members.find(id).isEmpty())
                 .map(id -> "--moved-to names " + id + ", which is not a member: " + members.ids())
                 .toList();

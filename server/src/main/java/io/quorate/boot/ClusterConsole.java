@@ -34,11 +34,11 @@ final class ClusterConsole implements Console {
 
     ClusterConsole(KvdConfig config, OwnClient client, NodeMetrics metrics, Happenings happenings) {
         this.self = config.id();
-        this.clusterId = "%016x".formatted(config.clusterId());
+        this.clusterId = "%016x".formatted(config.cluster().id());
         this.version = Version.current();
         this.client = client;
         this.writes = new OwnWrites(client);
-        this.takesChanges = config.consoleWrites() == KvdConfig.ConsoleWrites.ON;
+        this.takesChanges = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
         this.browser = new KeyBrowser(new OwnKeys(client));
         this.metrics = metrics;
         this.happenings = happenings;

@@ -37,8 +37,9 @@ final class EffectiveConfig {
 
     private static String clusterId(KvdConfig config) {
         if (config.isJoining()) return "of the cluster it joins";
-        if (config.restoreFrom().isPresent()) return "of the cluster that begins with the snapshot";
-        return String.format(Locale.ROOT, "%016x", config.clusterId());
+        if (config.cluster().restoreFrom().isPresent())
+            return "of the cluster that begins with the snapshot";
+        return String.format(Locale.ROOT, "%016x", config.cluster().id());
     }
 
     /**
@@ -48,17 +49,18 @@ final class EffectiveConfig {
     private static boolean isUnset(Setting setting, KvdConfig config) {
         return switch (setting) {
             case CONFIG -> true;
-            case JOIN -> config.join().isEmpty();
-            case RESTORE_FROM -> config.restoreFrom().isEmpty();
-            case INITIAL_CLUSTER -> !config.join().isEmpty();
-            case MOVED_TO -> config.movedTo().isEmpty();
+            case JOIN -> config.cluster().join().isEmpty();
+            case RESTORE_FROM -> config.cluster().restoreFrom().isEmpty();
+            case INITIAL_CLUSTER -> !config.cluster().join().isEmpty();
+            case MOVED_TO -> config.addresses().movedTo().isEmpty();
             default -> false;
         };
     }
 
     /** The system will choose the port when the node listens. */
     private static boolean isYetToBeChosen(Setting setting, KvdConfig config) {
-        return setting == Setting.ADVERTISE_CLIENT && config.advertiseClient().port() == 0;
+        return setting == Setting.ADVERTISE_CLIENT
+                && config.addresses().advertiseClient().port() == 0;
     }
 
     private static String members(Map<NodeId, HostPort> addresses) {
@@ -70,32 +72,34 @@ final class EffectiveConfig {
     private static String value(Setting setting, KvdConfig config) {
         return switch (setting) {
             case ID -> config.id().name();
-            case DATA_DIR -> config.dataDir().toString();
-            case INITIAL_CLUSTER -> members(config.initialCluster());
-            case MOVED_TO -> members(config.movedTo());
+            case DATA_DIR -> config.node().dataDir().toString();
+            case INITIAL_CLUSTER -> members(config.cluster().initialMembers());
+            case MOVED_TO -> members(config.addresses().movedTo());
             case JOIN ->
-                    config.join().stream().map(HostPort::toString).collect(Collectors.joining(","));
-            case RESTORE_FROM -> config.restoreFrom().map(Path::toString).orElse("");
-            case NEW_CLUSTER_WAIT -> Quantity.show(config.newClusterWait());
-            case CLUSTER_NAME -> config.clusterName();
-            case CLIENT_LISTEN -> config.clientListen().toString();
-            case PEER_LISTEN -> config.peerListen().toString();
-            case HTTP_LISTEN -> config.httpListen().toString();
-            case ADVERTISE_CLIENT -> config.advertiseClient().toString();
+                    config.cluster().join().stream()
+                            .map(HostPort::toString)
+                            .collect(Collectors.joining(","));
+            case RESTORE_FROM -> config.cluster().restoreFrom().map(Path::toString).orElse("");
+            case NEW_CLUSTER_WAIT -> Quantity.show(config.cluster().newClusterWait());
+            case CLUSTER_NAME -> config.cluster().name();
+            case CLIENT_LISTEN -> config.addresses().clientListen().toString();
+            case PEER_LISTEN -> config.addresses().peerListen().toString();
+            case HTTP_LISTEN -> config.addresses().httpListen().toString();
+            case ADVERTISE_CLIENT -> config.addresses().advertiseClient().toString();
             case ADVERTISE_PEER -> config.advertisePeer().toString();
-            case ENGINE -> Parse.lower(config.engine());
-            case ELECTION_TIMEOUT -> Quantity.show(config.electionTimeout());
-            case LEADER_LEASE -> Parse.lower(config.leaderLease());
-            case HEARTBEAT -> Quantity.show(config.heartbeat());
-            case JOURNAL_SEGMENT_SIZE -> Quantity.show(config.journalSegmentBytes());
-            case JOURNAL_TAIL -> Quantity.show(config.journalTailBytes());
-            case HISTORY_KEEP -> show(config.historyKeep());
-            case SNAPSHOT_RATE -> Quantity.show(config.snapshotBytesPerSecond());
-            case SCRUB_RATE -> Quantity.show(config.scrubBytesPerSecond());
-            case STORE_CACHE_SIZE -> Quantity.show(config.storeCacheBytes());
-            case STORE_MEMTABLE_SIZE -> Quantity.show(config.storeMemtableBytes());
-            case CONSOLE_WRITES -> Parse.lower(config.consoleWrites());
-            case LOG_LEVEL -> Parse.lower(config.logLevel());
+            case ENGINE -> Parse.lower(config.consensus().engine());
+            case ELECTION_TIMEOUT -> Quantity.show(config.consensus().electionTimeout());
+            case LEADER_LEASE -> Parse.lower(config.consensus().leaderLease());
+            case HEARTBEAT -> Quantity.show(config.consensus().heartbeat());
+            case JOURNAL_SEGMENT_SIZE -> Quantity.show(config.storage().journalSegmentBytes());
+            case JOURNAL_TAIL -> Quantity.show(config.storage().journalTailBytes());
+            case HISTORY_KEEP -> show(config.storage().historyKeep());
+            case SNAPSHOT_RATE -> Quantity.show(config.storage().snapshotBytesPerSecond());
+            case SCRUB_RATE -> Quantity.show(config.storage().scrubBytesPerSecond());
+            case STORE_CACHE_SIZE -> Quantity.show(config.storage().storeCacheBytes());
+            case STORE_MEMTABLE_SIZE -> Quantity.show(config.storage().storeMemtableBytes());
+            case CONSOLE_WRITES -> Parse.lower(config.operation().consoleWrites());
+            case LOG_LEVEL -> Parse.lower(config.operation().logLevel());
             case CONFIG -> "";
         };
     }

@@ -56,7 +56,7 @@ final class Entrance implements Belonging.Owner {
                         config.id(),
                         storage.ties().footing(),
                         storage.recovered().members(),
-                        config.newClusterWait().toNanos(),
+                        config.cluster().newClusterWait().toNanos(),
                         this);
         say(belonging.footing());
         return belonging;
@@ -112,7 +112,7 @@ final class Entrance implements Belonging.Owner {
                             "the data directory is new: this node takes part as soon as every other"
                                     + " member has accepted it, or after {} without those that do"
                                     + " not answer",
-                            Quantity.show(config.newClusterWait()));
+                            Quantity.show(config.cluster().newClusterWait()));
             case Footing.Unconfirmed _ -> {
                 // A joining node is accepted by members that have their disks, so lost disks of
                 // others do not matter.

@@ -20,10 +20,11 @@ final class ItsCluster {
      */
     static KvdConfig of(KvdConfig config) throws CannotStart {
         if (config.isJoining()) return joining(config);
-        if (config.restoreFrom().isPresent()) Restoration.run(config, config.restoreFrom().get());
+        if (config.cluster().restoreFrom().isPresent())
+            Restoration.run(config, config.cluster().restoreFrom().get());
         try {
-            Optional<Bytes> restored = DataDirectory.restored(config.dataDir());
-            return restored.map(name -> Restoration.clusterId(config.clusterId(), name))
+            Optional<Bytes> restored = DataDirectory.restored(config.node().dataDir());
+            return restored.map(name -> Restoration.clusterId(config.cluster().id(), name))
                     .map(config::inCluster)
                     .orElse(config);
         } catch (DataDirectoryRefused refused) {
@@ -34,9 +35,10 @@ final class ItsCluster {
     /** A node that joins asks which cluster it is, once: then its directory says it. */
     private static KvdConfig joining(KvdConfig config) throws CannotStart {
         try {
-            OptionalLong known = DataDirectory.clusterId(config.dataDir());
+            OptionalLong known = DataDirectory.clusterId(config.node().dataDir());
             if (known.isPresent()) return config.inCluster(known.getAsLong());
-            List<String> members = config.join().stream().map(HostPort::toString).toList();
+            List<String> members =
+                    config.cluster().join().stream().map(HostPort::toString).toList();
             return config.inCluster(ClusterIds.ask(members));
         } catch (IOException refused) {
             throw new CannotStart("cannot join: " + refused.getMessage(), refused);

@@ -17,65 +17,110 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The checked, complete and immutable configuration of a node.
- *
- * @param id this node; a key of {@code initialCluster}
- * @param clusterName distinguishes clusters that have the same members
- * @param clusterId computed from the name, the members, and the snapshot from which the cluster was
- *     restored, if any. Every handshake contains it. 0 until a joining node has asked for it
- * @param initialCluster the first members with their peer addresses; for a joining node, only
- *     itself
- * @param join client addresses of members of the cluster to join; empty for a first member
- * @param restoreFrom the saved snapshot with which all first members begin at their first start;
- *     empty if there is none, or if the node has already begun
- * @param newClusterWait how long a member with a new data directory waits for silent members
- * @param dataDir the directory for all data of the node, which may not exist yet
- * @param clientListen the address for clients; port 0 lets the system choose
- * @param peerListen the address for the other members
- * @param httpListen the address for probes, metrics and the console; port 0 lets the system choose
- * @param advertiseClient the address that clients are told to connect to
- * @param movedTo the new peer addresses of members that have moved, perhaps of this one
- * @param engine the consensus engine
- * @param electionTimeout the least time without a leader after which a follower campaigns
- * @param leaderLease whether leaders answer reads under a lease
- * @param heartbeat how often an idle leader sends a heartbeat
- * @param journalSegmentBytes the size of the journal's files
- * @param journalTailBytes how much of the journal is kept for lagging members
- * @param historyKeep how much history is kept
- * @param snapshotBytesPerSecond how fast snapshots are sent
- * @param scrubBytesPerSecond how fast the store is read to find damaged rows
- * @param storeCacheBytes how much of the store's files is kept in memory
- * @param storeMemtableBytes how much new data the store collects in memory before it writes files
- * @param consoleWrites whether the console may change keys
- * @param logLevel how much is logged
+ * The checked, complete and immutable configuration of a node, with one record for each {@link
+ * Setting.Group}.
  */
 public record KvdConfig(
-        NodeId id,
-        String clusterName,
-        long clusterId,
-        SortedMap<NodeId, HostPort> initialCluster,
-        List<HostPort> join,
-        Optional<Path> restoreFrom,
-        Duration newClusterWait,
-        Path dataDir,
-        HostPort clientListen,
-        HostPort peerListen,
-        HostPort httpListen,
-        HostPort advertiseClient,
-        SortedMap<NodeId, HostPort> movedTo,
-        EngineKind engine,
-        Duration electionTimeout,
-        LeaderLease leaderLease,
-        Duration heartbeat,
-        long journalSegmentBytes,
-        long journalTailBytes,
-        HistoryKeep historyKeep,
-        long snapshotBytesPerSecond,
-        long scrubBytesPerSecond,
-        long storeCacheBytes,
-        long storeMemtableBytes,
-        ConsoleWrites consoleWrites,
-        LogLevel logLevel) {
+        Node node,
+        Cluster cluster,
+        Addresses addresses,
+        Consensus consensus,
+        Storage storage,
+        Operation operation) {
+
+    /**
+     * Who this node is, and where it keeps its data.
+     *
+     * @param id this node; one of the cluster's initial members
+     * @param dataDir the directory for all data of the node, which may not exist yet
+     */
+    public record Node(NodeId id, Path dataDir) {}
+
+    /**
+     * Which cluster this node belongs to, and how it first enters it.
+     *
+     * @param name distinguishes clusters that have the same members
+     * @param id computed from the name, the members, and the snapshot from which the cluster was
+     *     restored, if any. Every handshake contains it. 0 until a joining node has asked for it
+     * @param initialMembers the first members with their peer addresses; for a joining node, only
+     *     itself
+     * @param join client addresses of members of the cluster to join; empty for a first member
+     * @param restoreFrom the saved snapshot with which all first members begin at their first
+     *     start; empty if there is none, or if the node has already begun
+     * @param newClusterWait how long a member with a new data directory waits for silent members
+     */
+    public record Cluster(
+            String name,
+            long id,
+            SortedMap<NodeId, HostPort> initialMembers,
+            List<HostPort> join,
+            Optional<Path> restoreFrom,
+            Duration newClusterWait) {
+
+        private Cluster withId(long another) {
+            return new Cluster(name, another, initialMembers, join, restoreFrom, newClusterWait);
+        }
+    }
+
+    /**
+     * Where this node listens, and where others connect.
+     *
+     * @param clientListen the address for clients; port 0 lets the system choose
+     * @param peerListen the address for the other members
+     * @param httpListen the address for probes, metrics and the console; port 0 lets the system
+     *     choose
+     * @param advertiseClient the address that clients are told to connect to
+     * @param movedTo the new peer addresses of members that have moved, perhaps of this one
+     */
+    public record Addresses(
+            HostPort clientListen,
+            HostPort peerListen,
+            HostPort httpListen,
+            HostPort advertiseClient,
+            SortedMap<NodeId, HostPort> movedTo) {}
+
+    /**
+     * How the members agree.
+     *
+     * @param engine the consensus engine
+     * @param electionTimeout the least time without a leader after which a follower campaigns
+     * @param leaderLease whether leaders answer reads under a lease
+     * @param heartbeat how often an idle leader sends a heartbeat
+     */
+    public record Consensus(
+            EngineKind engine,
+            Duration electionTimeout,
+            LeaderLease leaderLease,
+            Duration heartbeat) {}
+
+    /**
+     * How much this node keeps, and how fast it reads and sends its state.
+     *
+     * @param journalSegmentBytes the size of the journal's files
+     * @param journalTailBytes how much of the journal is kept for lagging members
+     * @param historyKeep how much history is kept
+     * @param snapshotBytesPerSecond how fast snapshots are sent
+     * @param scrubBytesPerSecond how fast the store is read to find damaged rows
+     * @param storeCacheBytes how much of the store's files is kept in memory
+     * @param storeMemtableBytes how much new data the store collects in memory before it writes
+     *     files
+     */
+    public record Storage(
+            long journalSegmentBytes,
+            long journalTailBytes,
+            HistoryKeep historyKeep,
+            long snapshotBytesPerSecond,
+            long scrubBytesPerSecond,
+            long storeCacheBytes,
+            long storeMemtableBytes) {}
+
+    /**
+     * What operators see and may do.
+     *
+     * @param consoleWrites whether the console may change keys
+     * @param logLevel how much is logged
+     */
+    public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
 
     /** The available consensus engines. */
     public enum EngineKind {
@@ -103,45 +148,24 @@ public record KvdConfig(
         TRACE
     }
 
+    /** This node. */
+    public NodeId id() {
+        return node.id();
+    }
+
     /** The address at which the other members reach this one. */
     public HostPort advertisePeer() {
-        return movedTo.getOrDefault(id, initialCluster.get(id));
+        return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
     }
 
     /** Whether this node joins an existing cluster. */
     public boolean isJoining() {
-        return !join.isEmpty();
+        return !cluster.join().isEmpty();
     }
 
     /** The same configuration in this cluster, whose id does not follow from the settings alone. */
     public KvdConfig inCluster(long id) {
-        return new KvdConfig(
-                this.id,
-                clusterName,
-                id,
-                initialCluster,
-                join,
-                restoreFrom,
-                newClusterWait,
-                dataDir,
-                clientListen,
-                peerListen,
-                httpListen,
-                advertiseClient,
-                movedTo,
-                engine,
-                electionTimeout,
-                leaderLease,
-                heartbeat,
-                journalSegmentBytes,
-                journalTailBytes,
-                historyKeep,
-                snapshotBytesPerSecond,
-                scrubBytesPerSecond,
-                storeCacheBytes,
-                storeMemtableBytes,
-                consoleWrites,
-                logLevel);
+        return new KvdConfig(node, cluster.withId(id), addresses, consensus, storage, operation);
     }
 
     /**
@@ -150,9 +174,10 @@ public record KvdConfig(
      */
     public Members firstMembers() {
         if (isJoining()) return Members.NONE;
-        var addresses = new TreeMap<NodeId, String>();
-        initialCluster.forEach((member, address) -> addresses.put(member, address.toString()));
-        return Members.ofVoters(addresses);
+        var voters = new TreeMap<NodeId, String>();
+        cluster.initialMembers()
+                .forEach((member, address) -> voters.put(member, address.toString()));
+        return Members.ofVoters(voters);
     }
 
     /**

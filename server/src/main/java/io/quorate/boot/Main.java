@@ -42,7 +42,8 @@ public final class Main {
 
     private static void run(KvdConfig config) {
         // The first logger reads this property, so it has to be set before.
-        System.setProperty("quorate.log.level", config.logLevel().name().toLowerCase(Locale.ROOT));
+        System.setProperty(
+                "quorate.log.level", config.operation().logLevel().name().toLowerCase(Locale.ROOT));
         Logger log = LoggerFactory.getLogger(Main.class);
         try {
             Node node = Node.start(config, broken -> halt(log, broken));

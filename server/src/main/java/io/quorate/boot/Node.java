@@ -118,17 +118,18 @@ public final class Node implements AutoCloseable {
             KvdConfig config, Storage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
         this.storage = storage;
         this.metrics = metrics;
-        this.handOverNanosMax = HAND_OVER_TIMEOUTS * config.electionTimeout().toNanos();
+        this.handOverNanosMax = HAND_OVER_TIMEOUTS * config.consensus().electionTimeout().toNanos();
         this.loops = EventLoops.one("loop");
         this.pool = Pool.start(loops::isShuttingDown, fatal);
         Limits limits =
                 Limits.defaults()
                         .with(
-                                config.journalTailBytes(),
+                                config.storage().journalTailBytes(),
                                 SnapshotLimits.defaults()
-                                        .withBytesPerSecond(config.snapshotBytesPerSecond()))
-                        .with(DigestLimits.defaults(config.scrubBytesPerSecond()))
-                        .keeping(config.historyKeep());
+                                        .withBytesPerSecond(
+                                                config.storage().snapshotBytesPerSecond()))
+                        .with(DigestLimits.defaults(config.storage().scrubBytesPerSecond()))
+                        .keeping(config.storage().historyKeep());
         this.eventLoop = loops.next();
         Engine engine = RaftParts.engine(config, storage.recovered());
 
@@ -160,8 +161,8 @@ public final class Node implements AutoCloseable {
         this.servers =
                 new GrpcServers(
                         eventLoop,
-                        config.clientListen().toSocketAddress(),
-                        config.peerListen().toSocketAddress(),
+                        config.addresses().clientListen().toSocketAddress(),
+                        config.addresses().peerListen().toSocketAddress(),
                         peers,
                         loop,
                         figures,
@@ -169,7 +170,7 @@ public final class Node implements AutoCloseable {
                         watches,
                         new StateSnapshots(states),
                         pool,
-                        config.snapshotBytesPerSecond(),
+                        config.storage().snapshotBytesPerSecond(),
                         Measuring.calls(metrics),
                         Descriptors.ofProcess().clientConnections());
         var ports =
@@ -188,7 +189,9 @@ public final class Node implements AutoCloseable {
                 new Replica(config.id(), GroupId.FIRST, engine, storage.state(), ports, limits);
         this.ownClient =
                 new OwnClient(
-                        consoleLoops, config.clusterId(), () -> ownAddress(config.clientListen()));
+                        consoleLoops,
+                        config.cluster().id(),
+                        () -> ownAddress(config.addresses().clientListen()));
         this.console = new ClusterConsole(config, ownClient, metrics, happenings);
         loop.drive(replica);
         metrics.watch(
@@ -205,7 +208,7 @@ public final class Node implements AutoCloseable {
             http =
                     Optional.of(
                             HttpServer.open(
-                                    config.httpListen().toSocketAddress(),
+                                    config.addresses().httpListen().toSocketAddress(),
                                     pages(config),
                                     HttpLimits.of(Descriptors.ofProcess().httpConnections())));
         } catch (IOException refused) {
@@ -220,12 +223,12 @@ public final class Node implements AutoCloseable {
         LOG.info(
                 "node={} cluster={} version={} clients={} peers={} http={} data={}",
                 config.id(),
-                "%016x".formatted(config.clusterId()),
+                "%016x".formatted(config.cluster().id()),
                 Version.current(),
-                config.clientListen(),
-                config.peerListen(),
-                config.httpListen(),
-                config.dataDir());
+                config.addresses().clientListen(),
+                config.addresses().peerListen(),
+                config.addresses().httpListen(),
+                config.node().dataDir());
     }
 
     /** The address at which this node reaches itself, whatever address others use. */
@@ -241,8 +244,8 @@ public final class Node implements AutoCloseable {
                 metrics::scrape,
                 console,
                 List.of(
-                        config.httpListen().host(),
-                        config.advertiseClient().host(),
+                        config.addresses().httpListen().host(),
+                        config.addresses().advertiseClient().host(),
                         config.advertisePeer().host()));
     }
 
@@ -259,16 +262,18 @@ public final class Node implements AutoCloseable {
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
         var addresses = new TreeMap<NodeId, String>();
-        config.movedTo().forEach((member, address) -> addresses.put(member, address.toString()));
+        config.addresses()
+                .movedTo()
+                .forEach((member, address) -> addresses.put(member, address.toString()));
         return addresses;
     }
 
     private static Identity identity(KvdConfig config, Storage storage) {
         return new Identity(
-                config.clusterId(),
+                config.cluster().id(),
                 config.id(),
                 storage.directory().incarnation(),
-                config.advertiseClient().toString(),
+                config.addresses().advertiseClient().toString(),
                 config.advertisePeer().toString(),
                 Version.current(),
                 "raft");

@@ -28,9 +28,11 @@ final class RaftParts {
 
     private static RaftConfig raftConfig(KvdConfig config) {
         return RaftConfig.defaults()
-                .withTimes(config.electionTimeout().toNanos(), config.heartbeat().toNanos())
+                .withTimes(
+                        config.consensus().electionTimeout().toNanos(),
+                        config.consensus().heartbeat().toNanos())
                 .with(
-                        switch (config.leaderLease()) {
+                        switch (config.consensus().leaderLease()) {
                             case ON -> ReadLease.ON;
                             case OFF -> ReadLease.OFF;
                         });

@@ -62,9 +62,9 @@ final class Restoration {
                 new Restoration(Storage.journalLimits(config), Storage.storeLimits(config));
         try (SavedState saved = SavedState.open(file)) {
             Bytes beginning = beginning(saved.manifest().id());
-            long clusterId = clusterId(config.clusterId(), beginning);
+            long clusterId = clusterId(config.cluster().id(), beginning);
             DataDirectory.makeFilled(
-                    config.dataDir(),
+                    config.node().dataDir(),
                     config.id(),
                     clusterId,
                     beginning,

@@ -77,39 +77,38 @@ final class SettingsReader {
         if (restoreFrom.isPresent()) checkRestore();
         var moved = read(Setting.MOVED_TO, Parse::moved).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialled(Setting.MOVED_TO, address));
-        var addresses = readAddresses(id, members, moved);
-        if (addresses.isEmpty() || !problems.isEmpty()) return Optional.empty();
+        var network = readNetwork(id, members, moved);
+        if (network.isEmpty() || !problems.isEmpty()) return Optional.empty();
+        NodeId self = id.orElseThrow();
+        var first = network.get().members();
+        long clusterId = join.isPresent() ? 0 : KvdConfig.clusterId(name.orElseThrow(), first);
         return Optional.of(
                 new KvdConfig(
-                        id.orElseThrow(),
-                        name.orElseThrow(),
-                        join.isPresent()
-                                ? 0
-                                : KvdConfig.clusterId(
-                                        name.orElseThrow(), addresses.get().cluster()),
-                        addresses.get().cluster(),
-                        join.orElse(List.of()),
-                        restoreFrom,
-                        wait.orElseThrow(),
-                        dataDir.orElseGet(() -> Path.of("quorate-data", id.orElseThrow().name())),
-                        addresses.get().client(),
-                        addresses.get().peer(),
-                        addresses.get().http(),
-                        addresses.get().advertiseClient(),
-                        moved,
-                        engine.orElseThrow(),
-                        election.orElseThrow(),
-                        lease.orElseThrow(),
-                        heartbeat.orElseThrow(),
-                        segment.orElseThrow(),
-                        tail.orElseThrow(),
-                        keep.orElseThrow(),
-                        rate.orElseThrow(),
-                        scrub.orElseThrow(),
-                        cache.orElseThrow(),
-                        memtable.orElseThrow(),
-                        consoleWrites.orElseThrow(),
-                        level.orElseThrow()));
+                        new KvdConfig.Node(
+                                self,
+                                dataDir.orElseGet(() -> Path.of("quorate-data", self.name()))),
+                        new KvdConfig.Cluster(
+                                name.orElseThrow(),
+                                clusterId,
+                                first,
+                                join.orElse(List.of()),
+                                restoreFrom,
+                                wait.orElseThrow()),
+                        network.get().addresses(),
+                        new KvdConfig.Consensus(
+                                engine.orElseThrow(),
+                                election.orElseThrow(),
+                                lease.orElseThrow(),
+                                heartbeat.orElseThrow()),
+                        new KvdConfig.Storage(
+                                segment.orElseThrow(),
+                                tail.orElseThrow(),
+                                keep.orElseThrow(),
+                                rate.orElseThrow(),
+                                scrub.orElseThrow(),
+                                cache.orElseThrow(),
+                                memtable.orElseThrow()),
+                        new KvdConfig.Operation(consoleWrites.orElseThrow(), level.orElseThrow())));
     }
 
     /** The value of a setting; empty if it has none, or if it is invalid and now a problem. */
@@ -194,15 +193,10 @@ final class SettingsReader {
                 "a node with --join gets its data from the cluster: give one of the two");
     }
 
-    /** The addresses on which a node listens, and those to which others connect. */
-    private record Addresses(
-            HostPort client,
-            HostPort peer,
-            HostPort http,
-            HostPort advertiseClient,
-            SortedMap<NodeId, HostPort> cluster) {}
+    /** The addresses of this node, and those of the first members. */
+    private record Network(KvdConfig.Addresses addresses, SortedMap<NodeId, HostPort> members) {}
 
-    private Optional<Addresses> readAddresses(
+    private Optional<Network> readNetwork(
             Optional<NodeId> id,
             Optional<SortedMap<NodeId, HostPort>> members,
             SortedMap<NodeId, HostPort> moved) {
@@ -231,17 +225,15 @@ final class SettingsReader {
         checkResolves(Setting.CLIENT_LISTEN, client.orElseThrow());
         checkResolves(Setting.PEER_LISTEN, peer);
         checkResolves(Setting.HTTP_LISTEN, http.orElseThrow());
-        return Optional.of(
-                new Addresses(
+        var addresses =
+                new KvdConfig.Addresses(
                         client.orElseThrow(),
                         peer,
                         http.orElseThrow(),
                         advertiseClient.orElse(reachable(client.orElseThrow(), member)),
-                        members.orElse(
-                                new TreeMap<>(
-                                        Map.of(
-                                                self,
-                                                moved.containsKey(self) ? PEER_LISTEN : member)))));
+                        moved);
+        var alone = new TreeMap<>(Map.of(self, moved.containsKey(self) ? PEER_LISTEN : member));
+        return Optional.of(new Network(addresses, members.orElse(alone)));
     }
 
     private static HostPort reachable(HostPort listen, HostPort member) {

@@ -39,10 +39,10 @@ final class SoleSurvivor {
      * @throws CannotStart if the node runs or has no usable data; nothing has then changed
      */
     static String make(KvdConfig given) throws CannotStart {
-        if (given.restoreFrom().isPresent()) {
+        if (given.cluster().restoreFrom().isPresent()) {
             throw new CannotStart("--sole-survivor and --restore-from exclude each other");
         }
-        refuseWithoutData(given.dataDir());
+        refuseWithoutData(given.node().dataDir());
         KvdConfig config = ItsCluster.of(given);
         Storage storage = Storage.open(config, StoreListener.NOBODY);
         try {

@@ -56,7 +56,8 @@ record Storage(
     static Storage open(KvdConfig config, StoreListener listener) throws CannotStart {
         DataDirectory directory;
         try {
-            directory = DataDirectory.open(config.dataDir(), config.id(), config.clusterId());
+            directory =
+                    DataDirectory.open(config.node().dataDir(), config.id(), config.cluster().id());
         } catch (DataDirectoryRefused refused) {
             throw new CannotStart(refused.getMessage(), refused);
         }
@@ -118,14 +119,14 @@ record Storage(
     }
 
     static JournalLimits journalLimits(KvdConfig config) {
-        int segmentBytes = Math.toIntExact(config.journalSegmentBytes());
+        int segmentBytes = Math.toIntExact(config.storage().journalSegmentBytes());
         return new JournalLimits(segmentBytes, Math.min(BATCH_BYTES_MAX, segmentBytes / 4));
     }
 
     static RocksLimits storeLimits(KvdConfig config) {
         return new RocksLimits(
-                config.storeCacheBytes(),
-                config.storeMemtableBytes(),
+                config.storage().storeCacheBytes(),
+                config.storage().storeMemtableBytes(),
                 RocksLimits.DEFAULT.backgroundJobs(),
                 Descriptors.ofProcess().storeFiles());
     }

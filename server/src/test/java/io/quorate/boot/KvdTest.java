@@ -34,17 +34,17 @@ class KvdTest {
     void withoutAnySettingANodeStandsAlone() {
         KvdConfig config = run("");
         assertEquals(new NodeId("n1"), config.id());
-        assertEquals("{n1=127.0.0.1:7201}", config.initialCluster().toString());
-        assertEquals(Path.of("quorate-data/n1"), config.dataDir());
-        assertEquals("127.0.0.1:7101", config.clientListen().toString());
-        assertEquals("127.0.0.1:7201", config.peerListen().toString());
-        assertEquals("127.0.0.1:7301", config.httpListen().toString());
-        assertEquals(Duration.ofMillis(300), config.electionTimeout());
-        assertEquals(Duration.ofMillis(50), config.heartbeat());
-        assertEquals(64L << 20, config.journalSegmentBytes());
-        assertEquals(32L << 20, config.storeCacheBytes());
-        assertEquals(48L << 20, config.storeMemtableBytes());
-        assertEquals(LogLevel.INFO, config.logLevel());
+        assertEquals("{n1=127.0.0.1:7201}", config.cluster().initialMembers().toString());
+        assertEquals(Path.of("quorate-data/n1"), config.node().dataDir());
+        assertEquals("127.0.0.1:7101", config.addresses().clientListen().toString());
+        assertEquals("127.0.0.1:7201", config.addresses().peerListen().toString());
+        assertEquals("127.0.0.1:7301", config.addresses().httpListen().toString());
+        assertEquals(Duration.ofMillis(300), config.consensus().electionTimeout());
+        assertEquals(Duration.ofMillis(50), config.consensus().heartbeat());
+        assertEquals(64L << 20, config.storage().journalSegmentBytes());
+        assertEquals(32L << 20, config.storage().storeCacheBytes());
+        assertEquals(48L << 20, config.storage().storeMemtableBytes());
+        assertEquals(LogLevel.INFO, config.operation().logLevel());
         assertEquals("[n1]", config.firstMembers().voters().toString());
     }
 
@@ -53,10 +53,10 @@ class KvdTest {
         KvdConfig config =
                 run("--id n4 --join 10.0.0.1:7101,10.0.0.2:7101 --peer-listen 127.0.0.1:7204");
         assertTrue(config.isJoining());
-        assertEquals("[10.0.0.1:7101, 10.0.0.2:7101]", config.join().toString());
+        assertEquals("[10.0.0.1:7101, 10.0.0.2:7101]", config.cluster().join().toString());
         assertTrue(config.firstMembers().isEmpty());
         assertEquals("127.0.0.1:7204", config.advertisePeer().toString());
-        assertEquals(5, config.inCluster(5).clusterId());
+        assertEquals(5, config.inCluster(5).cluster().id());
         assertEquals(config.inCluster(5), config.inCluster(6).inCluster(5));
     }
 
@@ -74,24 +74,26 @@ class KvdTest {
         String first = "--id n1 --initial-cluster " + THREE;
         KvdConfig moved = run(first + " --moved-to n1=127.0.0.1:7211,n4=kv.example:9");
         assertEquals("127.0.0.1:7211", moved.advertisePeer().toString());
-        assertEquals("127.0.0.1:7211", moved.peerListen().toString());
-        assertEquals(run(first).clusterId(), moved.clusterId());
+        assertEquals("127.0.0.1:7211", moved.addresses().peerListen().toString());
+        assertEquals(clusterId(first), moved.cluster().id());
         assertEquals(run(first).firstMembers(), moved.firstMembers());
         String alone = "--moved-to n1=127.0.0.1:7211";
-        assertEquals(run("--id n1").clusterId(), run(alone).clusterId());
+        assertEquals(clusterId("--id n1"), clusterId(alone));
         assertEquals("127.0.0.1:7211", run(alone).advertisePeer().toString());
         assertEquals(
-                run("--peer-listen 127.0.0.1:7209").clusterId(),
-                run(alone + " --id n1 --initial-cluster n1=127.0.0.1:7209").clusterId());
+                clusterId("--peer-listen 127.0.0.1:7209"),
+                clusterId(alone + " --id n1 --initial-cluster n1=127.0.0.1:7209"));
         String joined = "--id n4 --join 10.0.0.1:7101 --moved-to n4=127.0.0.1:7211";
-        assertEquals("127.0.0.1:7211", run(joined).peerListen().toString());
+        assertEquals("127.0.0.1:7211", run(joined).addresses().peerListen().toString());
     }
 
     @Test
     void aFirstMemberBeginsWithASnapshotAndANodeThatJoinsDoesNot() {
         KvdConfig config = run("--id n1 --restore-from /backup.qs --initial-cluster " + THREE);
-        assertEquals(Optional.of(Path.of("/backup.qs")), config.restoreFrom());
-        assertEquals(Optional.empty(), run("--id n1 --initial-cluster " + THREE).restoreFrom());
+        assertEquals(Optional.of(Path.of("/backup.qs")), config.cluster().restoreFrom());
+        assertEquals(
+                Optional.empty(),
+                run("--id n1 --initial-cluster " + THREE).cluster().restoreFrom());
         assertRefused("--id n4 --join 10.0.0.1:7101 --restore-from /backup.qs", "one of the two");
     }
 
@@ -117,32 +119,32 @@ class KvdTest {
                                 + " --scrub-rate 1MiB"
                                 + " --store-cache-size 1GiB --store-memtable-size 4096KiB"
                                 + " --log-level DEBUG --leader-lease on --history-keep 24h");
-        assertEquals(new HistoryKeep.Younger(86_400_000_000_000L), config.historyKeep());
-        assertEquals(LeaderLease.ON, config.leaderLease());
+        assertEquals(new HistoryKeep.Younger(86_400_000_000_000L), config.storage().historyKeep());
+        assertEquals(LeaderLease.ON, config.consensus().leaderLease());
         assertEquals(new NodeId("n2"), config.id());
-        assertEquals(Path.of("d"), config.dataDir());
-        assertEquals("east", config.clusterName());
-        assertEquals("[::1]:1", config.clientListen().toString());
-        assertEquals("0.0.0.0:2", config.peerListen().toString());
-        assertEquals("127.0.0.1:0", config.httpListen().toString());
-        assertEquals("kv.example:9", config.advertiseClient().toString());
+        assertEquals(Path.of("d"), config.node().dataDir());
+        assertEquals("east", config.cluster().name());
+        assertEquals("[::1]:1", config.addresses().clientListen().toString());
+        assertEquals("0.0.0.0:2", config.addresses().peerListen().toString());
+        assertEquals("127.0.0.1:0", config.addresses().httpListen().toString());
+        assertEquals("kv.example:9", config.addresses().advertiseClient().toString());
         assertEquals("127.0.0.1:7202", config.advertisePeer().toString());
         assertEquals("[n1, n2, n3]", config.firstMembers().voters().toString());
-        assertEquals(Duration.ofSeconds(2), config.electionTimeout());
-        assertEquals(Duration.ofMillis(100), config.heartbeat());
-        assertEquals(96L << 20, config.journalSegmentBytes());
-        assertEquals(1L << 30, config.journalTailBytes());
-        assertEquals(8L << 20, config.snapshotBytesPerSecond());
-        assertEquals(1L << 20, config.scrubBytesPerSecond());
-        assertEquals(1L << 30, config.storeCacheBytes());
-        assertEquals(4L << 20, config.storeMemtableBytes());
-        assertEquals(LogLevel.DEBUG, config.logLevel());
+        assertEquals(Duration.ofSeconds(2), config.consensus().electionTimeout());
+        assertEquals(Duration.ofMillis(100), config.consensus().heartbeat());
+        assertEquals(96L << 20, config.storage().journalSegmentBytes());
+        assertEquals(1L << 30, config.storage().journalTailBytes());
+        assertEquals(8L << 20, config.storage().snapshotBytesPerSecond());
+        assertEquals(1L << 20, config.storage().scrubBytesPerSecond());
+        assertEquals(1L << 30, config.storage().storeCacheBytes());
+        assertEquals(4L << 20, config.storage().storeMemtableBytes());
+        assertEquals(LogLevel.DEBUG, config.operation().logLevel());
     }
 
     @Test
     void aMemberListensWhereTheClusterDialsIt() {
         KvdConfig config = run("--id n3 --initial-cluster " + THREE);
-        assertEquals("127.0.0.1:7203", config.peerListen().toString());
+        assertEquals("127.0.0.1:7203", config.addresses().peerListen().toString());
     }
 
     @Test
@@ -151,7 +153,7 @@ class KvdTest {
                 run(
                         "--id a --initial-cluster a=a.example:7201,b=b.example:7201 --peer-listen"
                                 + " 0.0.0.0:7201 --client-listen [::]:7101");
-        assertEquals("a.example:7101", config.advertiseClient().toString());
+        assertEquals("a.example:7101", config.addresses().advertiseClient().toString());
         assertEquals("a.example:7201", config.advertisePeer().toString());
     }
 
@@ -164,9 +166,9 @@ class KvdTest {
                         List.of("--config", file.toString(), "--cluster-name", "flag"),
                         environment);
         KvdConfig config = assertInstanceOf(Kvd.Wish.Run.class, wish).config();
-        assertEquals("flag", config.clusterName());
-        assertEquals("127.0.0.1:2", config.httpListen().toString());
-        assertEquals(Duration.ofMillis(300), config.electionTimeout());
+        assertEquals("flag", config.cluster().name());
+        assertEquals("127.0.0.1:2", config.addresses().httpListen().toString());
+        assertEquals(Duration.ofMillis(300), config.consensus().electionTimeout());
     }
 
     @Test
@@ -179,13 +181,9 @@ class KvdTest {
     @Test
     void printedConfigSaysOriginsAndCanBeReadBack() throws IOException {
         Path file = write("heartbeat: 40ms\n");
-        String printed =
-                assertInstanceOf(
-                                Kvd.Wish.Print.class,
-                                Kvd.read(
-                                        List.of("--print-config", "--config", file.toString()),
-                                        Map.of("KVD_ID", "n9")))
-                        .text();
+        var arguments = List.of("--print-config", "--config", file.toString());
+        var wish = Kvd.read(arguments, Map.of("KVD_ID", "n9"));
+        String printed = assertInstanceOf(Kvd.Wish.Print.class, wish).text();
         assertTrue(printed.contains("id: n9"), printed);
         assertTrue(printed.matches("(?s).*heartbeat: 40ms +# kvd.conf line 1\\R.*"), printed);
         assertTrue(printed.matches("(?s).*id: n9 +# KVD_ID\\R.*"), printed);
@@ -198,12 +196,12 @@ class KvdTest {
 
     @Test
     void theClusterIdHangsOnNameAndMembersAlone() {
-        long id = run("--id n1 --initial-cluster " + THREE).clusterId();
+        long id = clusterId("--id n1 --initial-cluster " + THREE);
         String shuffled = "n3=127.0.0.1:7203,n1=LOCALHOST:7201,n2=127.0.0.1:7202";
-        assertEquals(id, run("--id n2 --initial-cluster " + shuffled).clusterId());
-        assertNotEquals(id, run("--id n1 --cluster-name b --initial-cluster " + THREE).clusterId());
+        assertEquals(id, clusterId("--id n2 --initial-cluster " + shuffled));
+        assertNotEquals(id, clusterId("--id n1 --cluster-name b --initial-cluster " + THREE));
         assertNotEquals(
-                id, run("--id n1 --initial-cluster " + THREE.replace("7202", "7302")).clusterId());
+                id, clusterId("--id n1 --initial-cluster " + THREE.replace("7202", "7302")));
     }
 
     @Test
@@ -386,6 +384,10 @@ class KvdTest {
     private static Kvd.Wish read(String arguments) {
         List<String> words = arguments.isEmpty() ? List.of() : List.of(arguments.split(" +"));
         return Kvd.read(words, Map.of());
+    }
+
+    private static long clusterId(String arguments) {
+        return run(arguments).cluster().id();
     }
 
     private static KvdConfig run(String arguments) {

@@ -83,7 +83,7 @@ final class NodeTest {
         List<String> flags = NodeFlags.of(directory, others);
         config = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
         node = Node.start(config, fatal::add);
-        String address = config.clientListen().toString();
+        String address = config.addresses().clientListen().toString();
         channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
     }
 
@@ -94,7 +94,7 @@ final class NodeTest {
     }
 
     private HttpURLConnection page(String path) throws IOException {
-        URI page = URI.create("http://" + config.httpListen() + path);
+        URI page = URI.create("http://" + config.addresses().httpListen() + path);
         return (HttpURLConnection) page.toURL().openConnection();
     }
 

@@ -146,9 +146,9 @@ class RestorationTest {
     void theClusterIsAnotherThanTheOneOfTheSameSettingsAndTheSameForWhoeverHasTheFile()
             throws Exception {
         KvdConfig restored = ItsCluster.of(restoring("n1"));
-        assertNotEquals(ItsCluster.of(config("plain")).clusterId(), restored.clusterId());
-        assertEquals(restored.clusterId(), ItsCluster.of(restoring("elsewhere")).clusterId());
-        assertEquals(restored.clusterId(), ItsCluster.of(config("n1")).clusterId(), "later");
+        assertNotEquals(ItsCluster.of(config("plain")).cluster().id(), restored.cluster().id());
+        assertEquals(restored.cluster().id(), ItsCluster.of(restoring("elsewhere")).cluster().id());
+        assertEquals(restored.cluster().id(), ItsCluster.of(config("n1")).cluster().id(), "later");
     }
 
     @Test
@@ -158,7 +158,7 @@ class RestorationTest {
         storage.journal().close();
         storage.close();
         assertRefused(restoring("n1"), "already holds a node's data");
-        assertEquals(plain.clusterId(), ItsCluster.of(config("n1")).clusterId());
+        assertEquals(plain.cluster().id(), ItsCluster.of(config("n1")).cluster().id());
     }
 
     @Test
