@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * The changes of one entry before they join its batch. The entry's operations see them. If the
@@ -62,7 +61,6 @@ final class Draft {
     }
 
     private final Pending pending;
-    private final Function<Bytes, Optional<VersionRow>> before;
     private final Listener listener;
     private final LiveRows liveRows;
     private final BatchWork work;
@@ -72,15 +70,9 @@ final class Draft {
 
     /**
      * @param pending the changes of earlier entries in the batch
-     * @param before finds a live row as the earlier entries left it
      */
-    Draft(
-            Pending pending,
-            Function<Bytes, Optional<VersionRow>> before,
-            Listener listener,
-            EmptyStretches empty) {
+    Draft(Pending pending, Listener listener, EmptyStretches empty) {
         this.pending = pending;
-        this.before = before;
         this.listener = listener;
         this.work = pending.work();
         this.liveRows = new LiveRows(empty, pending.rows(), rows, work);
@@ -101,7 +93,7 @@ final class Draft {
 
     /** The live row of a key. */
     Optional<VersionRow> live(Bytes row) {
-        Optional<VersionRow> live = rows.get(row).orElseGet(() -> before.apply(row));
+        Optional<VersionRow> live = rows.get(row).orElseGet(() -> pending.latest(row));
         work.look(row.size() + live.map(VersionRow::size).orElse(0));
         return live;
     }

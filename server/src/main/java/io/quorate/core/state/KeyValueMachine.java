@@ -5,7 +5,6 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.MembersCodec;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -34,18 +33,17 @@ public final class KeyValueMachine {
     private LatestCache cache;
     private StoreBatch batch;
     private final int cacheBytes;
-    private final Pending pending = new Pending();
     private final EmptyStretches empty = new EmptyStretches(Family.LATEST);
     private final KeptEvents events = new KeptEvents();
     private LogId applied;
-    private long revision;
     private long epoch;
+    private Pending pending;
     private ClientTable clients;
     private LeaseTable leases;
     private KeyspaceTable keyspaces;
     private Execution execution;
-    private long time;
-    private long pendingTime;
+    private AgreedTime time;
+    private AgreedMembers members;
     private HistoryFloor history;
     private RevisionJumps jumps;
     private LiveDigest digest;
@@ -54,8 +52,6 @@ public final class KeyValueMachine {
 
     /** All tables, in the order in which they write: the digest counts the rows of the others. */
     private List<StateTable> tables = List.of();
-
-    private Optional<Bytes> pendingMembers = Optional.empty();
 
     /** Creates a machine that continues from the store's state. */
     public KeyValueMachine(Store store) {
@@ -77,21 +73,33 @@ public final class KeyValueMachine {
         Rows.Applied found =
                 meta(Rows.APPLIED_KEY).map(Rows.Applied::decode).orElse(Rows.Applied.NOTHING);
         this.applied = found.id();
-        this.revision = found.revision();
+        this.pending = new Pending(store, cache, empty, found.revision());
         this.history = new HistoryFloor(store);
         this.jumps = RevisionJumps.of(store);
         events.clear();
         this.epoch = meta(Rows.EPOCH_KEY).map(Rows::epoch).orElse(0L);
-        this.time = meta(Rows.TIME_KEY).map(Rows::time).orElse(0L);
         this.digest = new LiveDigest(store);
+        this.time = new AgreedTime(store, digest);
+        this.members = new AgreedMembers(store, digest);
         this.comparison = new LastComparison(store);
         this.version = new AgreedVersion(store, digest);
         this.clients = new ClientTable(store, digest, pending.work());
         this.leases = new LeaseTable(store, digest, pending.work());
         this.keyspaces = new KeyspaceTable(store, digest);
-        this.tables = List.of(clients, leases, history, keyspaces, comparison, version, digest);
+        this.tables =
+                List.of(
+                        pending,
+                        time,
+                        members,
+                        clients,
+                        leases,
+                        history,
+                        keyspaces,
+                        comparison,
+                        version,
+                        digest);
         var follows = new Consequences(digest, leases, keyspaces, events);
-        var draft = new Draft(pending, this::latest, follows, empty);
+        var draft = new Draft(pending, follows, empty);
         this.execution = new Execution(store::view, draft, leases, keyspaces);
         keyspaces.nextDeleted().ifPresent(execution::passRemovedRows);
     }
@@ -106,7 +114,7 @@ public final class KeyValueMachine {
      * the group still has its first members. They are stored as a row, so snapshots contain them.
      */
     public Optional<Members> members() {
-        return meta(Rows.MEMBERS_KEY).map(MembersCodec::decode);
+        return members.committed();
     }
 
     /**
@@ -162,7 +170,7 @@ public final class KeyValueMachine {
      * grows, and stands still while there is no leader.
      */
     public long time() {
-        return time;
+        return time.committed();
     }
 
     /** The cluster version, as of the last applied entry. */
@@ -190,7 +198,7 @@ public final class KeyValueMachine {
 
     /** The revision after the last applied entry. */
     public long revision() {
-        return revision;
+        return pending.committedRevision();
     }
 
     /**
@@ -221,10 +229,7 @@ public final class KeyValueMachine {
         if (entries.isEmpty()) return Optional.of(List.of());
         batch.clear();
         events.clear();
-        pending.begin(revision);
         tables.forEach(StateTable::begin);
-        pendingMembers = Optional.empty();
-        pendingTime = time;
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();
         for (Entry entry : entries) {
@@ -238,9 +243,6 @@ public final class KeyValueMachine {
             outcomes.add(outcome(entry));
         }
         LogId last = entries.get(outcomes.size() - 1).id();
-        pending.writeLatest(batch);
-        if (pendingTime != time) digest.put(batch, Rows.TIME_KEY, Rows.time(pendingTime));
-        if (pendingMembers.isPresent()) digest.put(batch, Rows.MEMBERS_KEY, pendingMembers.get());
         for (StateTable table : tables) table.write(batch);
         batch.put(
                 Family.META, Rows.APPLIED_KEY, new Rows.Applied(last, pending.revision()).encode());
@@ -249,12 +251,8 @@ public final class KeyValueMachine {
             tables.forEach(StateTable::begin);
             return Optional.empty();
         }
-        pending.remember(cache);
         tables.forEach(StateTable::commit);
-        time = pendingTime;
-        pending.fill(empty);
         applied = last;
-        revision = pending.revision();
         return Optional.of(outcomes);
     }
 
@@ -266,10 +264,7 @@ public final class KeyValueMachine {
     private Outcome outcome(Entry entry) {
         return switch (entry.kind()) {
             case NO_OP -> NOTHING;
-            case MEMBERSHIP -> {
-                pendingMembers = Optional.of(entry.payload());
-                yield NOTHING;
-            }
+            case MEMBERSHIP -> members.change(entry.payload());
             case COMMAND -> {
                 Rules rules = CommandCodec.rules(entry.payload());
                 yield outcome(entry.index(), CommandCodec.decode(entry.payload()), rules);
@@ -279,21 +274,21 @@ public final class KeyValueMachine {
 
     private Outcome outcome(long index, Command command, Rules rules) {
         return switch (command) {
-            case Command.Write write -> execution.execute(write, index, pendingTime, rules, batch);
+            case Command.Write write -> execution.execute(write, index, time.now(), rules, batch);
             case Command.Once once -> once(once, index, rules);
-            case Command.RegisterClient register -> clients.register(register, index, pendingTime);
-            case Command.KeepClient keep -> clients.keep(keep.client(), pendingTime);
+            case Command.RegisterClient register -> clients.register(register, index, time.now());
+            case Command.KeepClient keep -> clients.keep(keep.client(), time.now());
             case Command.ForgetClient forget -> clients.forget(forget.client());
-            case Command.GrantLease grant -> leases.grant(grant, index, pendingTime, rules);
-            case Command.KeepLease keep -> leases.keep(keep.lease(), pendingTime);
-            case Command.LookAtLease look -> leases.look(look.lease(), pendingTime);
+            case Command.GrantLease grant -> leases.grant(grant, index, time.now(), rules);
+            case Command.KeepLease keep -> leases.keep(keep.lease(), time.now());
+            case Command.LookAtLease look -> leases.look(look.lease(), time.now());
             case Command.RevokeLease revoke ->
                     leases.isLive(revoke.lease())
                             ? execution.end(revoke.lease(), rules, batch)
                             : LeaseTable.unknown(revoke.lease());
             case Command.Compact compact -> history.compact(compact, pending.revision());
             case Command.CompactOlder older ->
-                    history.compact(older, pendingTime, pending.revision());
+                    history.compact(older, time.now(), pending.revision());
             case Command.RaiseVersion raise -> version.raise(raise);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
@@ -306,31 +301,23 @@ public final class KeyValueMachine {
 
     /** Advances the time. If more is due than one entry may end, the leader writes another one. */
     private Outcome timeGoesOn(long nanos, Rules rules) {
-        pendingTime = Math.max(pendingTime, nanos);
-        clients.expire(pendingTime, rules);
-        execution.endDue(pendingTime, rules, batch);
+        time.advanceTo(nanos);
+        clients.expire(time.now(), rules);
+        execution.endDue(time.now(), rules, batch);
         keyspaces.nextDeleted().ifPresent(keyspace -> execution.removeRows(keyspace, rules));
         return NOTHING;
     }
 
     private Outcome once(Command.Once once, long index, Rules rules) {
-        return switch (clients.judge(once, pendingTime)) {
+        return switch (clients.judge(once, time.now())) {
             case ClientTable.Verdict.Answer(Outcome outcome) -> outcome;
             case ClientTable.Verdict.Do _ -> {
                 Command.Write write = CommandCodec.decodeWrite(once.change());
-                Outcome outcome = execution.execute(write, index, pendingTime, rules, batch);
+                Outcome outcome = execution.execute(write, index, time.now(), rules, batch);
                 clients.did(once, outcome);
                 yield outcome;
             }
         };
-    }
-
-    /** The live row of a key after the earlier entries of this batch. */
-    private Optional<VersionRow> latest(Bytes key) {
-        Optional<Optional<VersionRow>> changed = pending.get(key);
-        if (changed.isPresent()) return changed.get();
-        Optional<Bytes> cached = cache.get(key);
-        return (cached.isPresent() ? cached : store.get(Family.LATEST, key)).map(VersionRow::whole);
     }
 
     /** Like {@link KeyValueView#compactedRevision}, for the current state. */
@@ -345,7 +332,7 @@ public final class KeyValueMachine {
 
     /** Says for which revisions the state knows an age. */
     public HistoryMarks historyMarks() {
-        return history.marks(revision);
+        return history.marks(revision());
     }
 
     /**
@@ -395,6 +382,6 @@ public final class KeyValueMachine {
 
     /** A view of the current state. Any thread may read it, and has to close it. */
     public KeyValueView view() {
-        return new KeyValueView(store.view(), applied, revision, history.revision(), digest());
+        return new KeyValueView(store.view(), applied, revision(), history.revision(), digest());
     }
 }

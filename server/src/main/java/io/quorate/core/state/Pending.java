@@ -8,17 +8,30 @@ import java.util.Optional;
  * The changes of the current batch, before the store has them. Entries see the changes of the
  * entries before them, and a key that is written many times in a batch costs only one row.
  */
-final class Pending {
+final class Pending implements StateTable {
 
     private final ChangedRows rows = new ChangedRows();
     private final BatchWork work = new BatchWork();
+    private final Store store;
+    private final LatestCache cache;
+    private final EmptyStretches empty;
+    private long committedRevision;
     private long revision;
 
-    /** Begins a batch. The parameter is the revision of the state. */
-    void begin(long revision) {
+    /** Continues from a store at this revision, and keeps what is known of its rows up to date. */
+    Pending(Store store, LatestCache cache, EmptyStretches empty, long revision) {
+        this.store = store;
+        this.cache = cache;
+        this.empty = empty;
+        this.committedRevision = revision;
+        begin();
+    }
+
+    @Override
+    public void begin() {
         rows.clear();
         work.begin();
-        this.revision = revision;
+        revision = committedRevision;
     }
 
     /** Counts what the entries of the batch have looked at. */
@@ -26,6 +39,12 @@ final class Pending {
         return work;
     }
 
+    /** The revision after the last batch. */
+    long committedRevision() {
+        return committedRevision;
+    }
+
+    /** The revision after the earlier entries of this batch. */
     long revision() {
         return revision;
     }
@@ -35,12 +54,12 @@ final class Pending {
         return ++revision;
     }
 
-    /**
-     * The changed row of a key, which is empty if the key was removed; the outer optional is empty
-     * if the batch did not change the key.
-     */
-    Optional<Optional<VersionRow>> get(Bytes key) {
-        return rows.get(key);
+    /** The live row of a key after the earlier entries of this batch. */
+    Optional<VersionRow> latest(Bytes key) {
+        Optional<Optional<VersionRow>> changed = rows.get(key);
+        if (changed.isPresent()) return changed.get();
+        Optional<Bytes> cached = cache.get(key);
+        return (cached.isPresent() ? cached : store.get(Family.LATEST, key)).map(VersionRow::whole);
     }
 
     /** The changed rows of LATEST. */
@@ -54,7 +73,8 @@ final class Pending {
     }
 
     /** Writes the last version of each changed key. */
-    void writeLatest(StoreBatch batch) {
+    @Override
+    public void write(StoreBatch batch) {
         for (var row : rows.all().entrySet()) {
             if (row.getValue().isPresent()) {
                 VersionRow live = row.getValue().get();
@@ -65,16 +85,21 @@ final class Pending {
         }
     }
 
-    /** Reports the new rows, once the store has them. */
-    void fill(EmptyStretches empty) {
+    @Override
+    public void commit() {
+        updateCache();
+        fillStretches();
+        committedRevision = revision;
+    }
+
+    private void fillStretches() {
         if (empty.isEmpty()) return;
         for (var row : rows.all().entrySet()) {
             if (row.getValue().isPresent()) empty.filled(row.getKey());
         }
     }
 
-    /** Updates the cache, once the store has the batch. */
-    void remember(LatestCache cache) {
+    private void updateCache() {
         for (var row : rows.all().entrySet()) {
             if (row.getValue().isPresent()) {
                 VersionRow live = row.getValue().get();

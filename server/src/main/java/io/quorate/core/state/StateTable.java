@@ -1,8 +1,8 @@
 package io.quorate.core.state;
 
 /**
- * A part of the state that is in memory and in rows of META. The entries of a batch change it step
- * by step, and the changes become valid once the store has the batch.
+ * A part of the state that is in memory and in rows of the store. The entries of a batch change it
+ * step by step, and the changes become valid once the store has the batch.
  */
 interface StateTable {
 
