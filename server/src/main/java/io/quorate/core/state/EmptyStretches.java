@@ -17,10 +17,8 @@ import java.util.TreeMap;
  */
 final class EmptyStretches {
 
-    /**
-     * Passing this many removed rows costs about as much as starting the scan again behind them.
-     */
-    static final int REMOVED_MIN = 64;
+    /** A stretch with fewer removed rows is not worth remembering. */
+    static final int REMOVED_MIN = StoreCursor.PASSES_PER_SEEK;
 
     /** How many stretches are remembered: those with the most removed rows. */
     private static final int STRETCHES_MAX = 256;

@@ -102,7 +102,12 @@ public final class KeyValueView implements AutoCloseable {
     /** The same with a filter or another order. */
     public RangeCursor rangeAt(
             int keyspace, Bytes start, Bytes endOrEmpty, long at, Selection selection) {
-        return new RangeCursor(selection.of(keysAt(keyspace, start, endOrEmpty, at)));
+        RangeCursor.Keys keys = keysAt(keyspace, start, endOrEmpty, at);
+        if (!selection.filter().equals(Selection.Filter.ALL)) {
+            keys = new FilteredKeys(keys, selection.filter(), selection.isWanted());
+        }
+        if (selection.order().isSorted()) keys = SortedKeys.of(keys, selection);
+        return new RangeCursor(keys);
     }
 
     private RangeCursor.Keys keysAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {

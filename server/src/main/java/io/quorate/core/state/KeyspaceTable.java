@@ -61,7 +61,7 @@ public final class KeyspaceTable implements StateTable {
         Bytes to = Rows.end(keyspace, Bytes.EMPTY);
         try (StoreCursor rows = view.cursor(Family.LATEST, from, to)) {
             for (; rows.isValid(); rows.next()) {
-                usage = usage.plus(Usage.of(rows.key(), VersionRow.whole(rows.value())));
+                usage = usage.plus(size(rows.key(), VersionRow.whole(rows.value())));
             }
         }
         return usage;
@@ -190,7 +190,7 @@ public final class KeyspaceTable implements StateTable {
         for (Draft.Change change : changes) {
             Keyspace keyspace = find(Rows.keyspace(change.row())).orElseThrow();
             if (!keyspace.limits().areOfUsage()) continue;
-            growth.merge(keyspace, Usage.by(change), Usage::plus);
+            growth.merge(keyspace, growth(change), Usage::plus);
         }
         for (var each : growth.entrySet()) {
             Keyspace keyspace = each.getKey();
@@ -204,12 +204,27 @@ public final class KeyspaceTable implements StateTable {
 
     /** Counts a change. */
     void changed(Draft.Change change) {
-        grow(change.row(), Usage.by(change));
+        grow(change.row(), growth(change));
     }
 
     /** Counts a removed row of a deleted keyspace. */
     void removed(Bytes row, VersionRow live) {
-        grow(row, Usage.NONE.minus(Usage.of(row, live)));
+        grow(row, Usage.NONE.minus(size(row, live)));
+    }
+
+    /** The size of one live key. */
+    private static Usage size(Bytes row, VersionRow live) {
+        return new Usage(1, Rows.keyBytes(row) + live.valueBytes());
+    }
+
+    /** The amount by which a change alters the size. */
+    private static Usage growth(Draft.Change change) {
+        if (change.left().isPresent() && change.live().isPresent()) {
+            return new Usage(
+                    0, change.left().get().valueBytes() - change.live().get().valueBytes());
+        }
+        if (change.left().isPresent()) return size(change.row(), change.left().get());
+        return Usage.NONE.minus(size(change.row(), change.live().orElseThrow()));
     }
 
     private void grow(Bytes row, Usage by) {

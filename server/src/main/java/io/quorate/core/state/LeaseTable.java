@@ -25,7 +25,7 @@ final class LeaseTable implements StateTable {
      * put creates the lease, and it ends with the key or with the key's next put. The id contains
      * the entry's index, so no id comes twice.
      */
-    static final long OF_ONE_KEY_MIN = 1L << 62;
+    static final long OF_ONE_KEY_MIN = Limits.LEASE_ID_MAX + 1;
 
     /**
      * The odd number nearest to 2^64 divided by the golden ratio. Multiples of it visit all

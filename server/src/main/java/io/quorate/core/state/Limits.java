@@ -80,6 +80,9 @@ public final class Limits {
     /** How many registered clients there may be. Each takes about 200 bytes of memory. */
     public static final int CLIENTS_MAX = 100_000;
 
+    /** The highest id of a lease that clients use. */
+    public static final long LEASE_ID_MAX = (1L << 62) - 1;
+
     /** How many leases there may be. Each takes about 100 bytes of memory. */
     public static final int LEASES_MAX = 100_000;
 
@@ -186,9 +189,9 @@ public final class Limits {
         return whyInvalidTtl(put.ttlNanos());
     }
 
-    /** Leases from that id on belong to a single key each, and accept no other. */
+    /** Leases with higher ids belong to a single key each, and accept no other. */
     private static Optional<String> whyInvalidOwner(long lease) {
-        return lease < 0 || lease >= LeaseTable.OF_ONE_KEY_MIN
+        return lease < 0 || lease > LEASE_ID_MAX
                 ? Optional.of("the id of a lease that clients use is less than 2^62")
                 : Optional.empty();
     }

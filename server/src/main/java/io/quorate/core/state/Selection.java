@@ -82,10 +82,4 @@ public record Selection(
         /** Everything except the value. */
         WITHOUT_VALUE
     }
-
-    RangeCursor.Keys of(RangeCursor.Keys all) {
-        RangeCursor.Keys filtered =
-                filter.equals(Filter.ALL) ? all : new FilteredKeys(all, filter, isWanted);
-        return order.isSorted() ? SortedKeys.of(filtered, this) : filtered;
-    }
 }

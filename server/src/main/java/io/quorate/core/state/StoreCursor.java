@@ -5,6 +5,11 @@ import io.quorate.core.Bytes;
 /** A position in a family's ascending rows, or after the last of them. For one thread at a time. */
 public interface StoreCursor extends AutoCloseable {
 
+    /**
+     * Passing this many removed rows costs about as much as starting the scan again behind them.
+     */
+    int PASSES_PER_SEEK = 64;
+
     /** Whether the cursor is at a row. */
     boolean isValid();
 

@@ -1,7 +1,5 @@
 package io.quorate.core.state;
 
-import io.quorate.core.Bytes;
-
 /**
  * The size of a keyspace, or the amount by which a change alters it.
  *
@@ -11,21 +9,6 @@ import io.quorate.core.Bytes;
 public record Usage(long keys, long bytes) {
 
     static final Usage NONE = new Usage(0, 0);
-
-    /** The size of one live key. */
-    static Usage of(Bytes row, VersionRow live) {
-        return new Usage(1, Rows.keyBytes(row) + live.valueBytes());
-    }
-
-    /** The amount by which a change alters the size. */
-    static Usage by(Draft.Change change) {
-        if (change.left().isPresent() && change.live().isPresent()) {
-            return new Usage(
-                    0, change.left().get().valueBytes() - change.live().get().valueBytes());
-        }
-        if (change.left().isPresent()) return of(change.row(), change.left().get());
-        return NONE.minus(of(change.row(), change.live().orElseThrow()));
-    }
 
     Usage plus(Usage more) {
         return new Usage(keys + more.keys, bytes + more.bytes);

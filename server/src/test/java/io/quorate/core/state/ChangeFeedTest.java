@@ -171,13 +171,11 @@ class ChangeFeedTest {
         return commands;
     }
 
-    /** No transaction changes a key twice: {@link TxnLimits} refuse it. */
+    /** No transaction changes a key twice: the limits refuse it. */
     private static Command allowed(RandomCommands commands, SplittableRandom random) {
         while (true) {
             Command command = commands.any(random.nextInt(3));
-            boolean isAllowed =
-                    !(command instanceof Command.Txn txn) || new ChangedKeys().twice(txn).isEmpty();
-            if (isAllowed) return command;
+            if (!RandomCommands.changesAKeyTwice(command)) return command;
         }
     }
 

@@ -229,7 +229,7 @@ public final class MemoryStore implements Store {
 
         private final NavigableMap<Bytes, Bytes> range;
         private Optional<Map.Entry<Bytes, Bytes>> at;
-        private long passed = EmptyStretches.REMOVED_MIN;
+        private long passed = PASSES_PER_SEEK;
 
         Cursor(NavigableMap<Bytes, Bytes> range, Bytes from) {
             this.range = range;
@@ -255,7 +255,7 @@ public final class MemoryStore implements Store {
         public void next() {
             requireOpen();
             at = Optional.ofNullable(range.higherEntry(row().getKey()));
-            passed += EmptyStretches.REMOVED_MIN;
+            passed += PASSES_PER_SEEK;
         }
 
         @Override

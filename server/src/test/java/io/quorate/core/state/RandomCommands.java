@@ -147,4 +147,8 @@ final class RandomCommands {
         random.nextBytes(value);
         return Bytes.wrap(value);
     }
+
+    static boolean changesAKeyTwice(Command command) {
+        return command instanceof Command.Txn txn && new ChangedKeys().twice(txn).isPresent();
+    }
 }
