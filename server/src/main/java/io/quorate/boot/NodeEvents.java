@@ -2,10 +2,10 @@ package io.quorate.boot;
 
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.DigestVerdict;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Observer;
 import io.quorate.replica.digest.DigestEvent;

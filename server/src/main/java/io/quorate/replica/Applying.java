@@ -1,9 +1,9 @@
 package io.quorate.replica;
 
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Outcome;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

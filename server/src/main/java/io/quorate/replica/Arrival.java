@@ -121,7 +121,7 @@ public sealed interface Arrival {
      * starts.
      *
      * @param incarnation of its data directory
-     * @param clusterVersion the highest {@link io.quorate.core.state.ClusterVersion} that it
+     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
      *     understands
      */
     record Met(NodeId node, long incarnation, int clusterVersion) implements Arrival {}

@@ -2,9 +2,9 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Bearings;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.Optional;

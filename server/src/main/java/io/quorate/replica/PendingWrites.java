@@ -1,8 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Outcome;
 
 import java.util.LinkedHashMap;
 import java.util.List;

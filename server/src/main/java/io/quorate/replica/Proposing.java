@@ -1,12 +1,12 @@
 package io.quorate.replica;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Outcome;
 import io.quorate.replica.history.Keeping;
 
 import java.util.ArrayList;

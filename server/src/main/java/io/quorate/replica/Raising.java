@@ -2,11 +2,11 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Member;
-import io.quorate.core.state.ClusterVersion;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.Map;

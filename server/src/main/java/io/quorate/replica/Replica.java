@@ -1,6 +1,7 @@
 package io.quorate.replica;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
@@ -12,8 +13,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Target;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Outcome;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.digest.DigestMessage;
 import io.quorate.replica.digest.Digests;
 import io.quorate.replica.history.Keeping;

@@ -4,7 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.snapshot.CatchingUp;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.Receiving;

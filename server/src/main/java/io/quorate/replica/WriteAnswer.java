@@ -1,6 +1,6 @@
 package io.quorate.replica;
 
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Outcome;
 
 /**
  * The callback for a write. The replica calls either {@link #done} or {@link #failed}, once, on its

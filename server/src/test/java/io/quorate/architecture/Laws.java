@@ -4,18 +4,27 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
+
 import io.quorate.adapter.offender.NamesRaft;
 import io.quorate.adapter.offender.SeesAnotherAdapter;
 import io.quorate.adapter.offender.SeesBoot;
 import io.quorate.adapter.offender.SeesTheWire;
+import io.quorate.core.command.offender.SeesTheState;
 import io.quorate.core.offender.Indeterminate;
 import io.quorate.core.offender.OffenderManager;
 import io.quorate.core.offender.SeesAdapter;
 import io.quorate.core.offender.SeesReplica;
+import io.quorate.core.paxos.offender.ReadsCommands;
 import io.quorate.core.paxos.offender.SeesAnotherProtocol;
+import io.quorate.core.store.offender.SeesCommands;
 import io.quorate.replica.offender.NamesAnEngine;
 import io.quorate.replica.offender.SeesBootFromRing2;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The import rules of ARCHITECTURE.md, and the rules of determinism. */
@@ -82,6 +91,21 @@ final class Laws {
                                 .notDependOnEachOther(),
                         SeesAnotherProtocol.class),
                 Law.of(
+                        "protocols know neither commands nor the store",
+                        noClasses()
+                                .that()
+                                .resideInAPackage("io.quorate.core.(raft|paxos|dynamo|swim)..")
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(
+                                        "io.quorate.core.command..", "io.quorate.core.store.."),
+                        ReadsCommands.class),
+                Law.of(
+                        "the store, commands and the state each know only those before",
+                        inOrder("io.quorate.core.", "store..", "command..", "state.."),
+                        SeesCommands.class,
+                        SeesTheState.class),
+                Law.of(
                         "only adapter.grpc sees the wire",
                         noClasses()
                                 .that()
@@ -115,5 +139,22 @@ final class Laws {
                                 .orShould()
                                 .haveSimpleNameEndingWith("Utils"),
                         OffenderManager.class));
+    }
+
+    /** No package depends on one that is named after it, so they form no cycle. */
+    private static ArchRule inOrder(String prefix, String... names) {
+        String[] packages = Stream.of(names).map(prefix::concat).toArray(String[]::new);
+        List<ArchRule> rules = new ArrayList<>();
+        for (int next = 1; next < packages.length; next++) {
+            String[] later = Arrays.copyOfRange(packages, next, packages.length);
+            rules.add(
+                    noClasses()
+                            .that()
+                            .resideInAPackage(packages[next - 1])
+                            .should()
+                            .dependOnClassesThat()
+                            .resideInAnyPackage(later));
+        }
+        return CompositeArchRule.of(rules);
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.adapter.http.JsonText;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Event;
-import io.quorate.core.state.DigestVerdict;
 import io.quorate.replica.digest.DigestEvent;
 
 import org.junit.jupiter.api.Test;

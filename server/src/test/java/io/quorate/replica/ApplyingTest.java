@@ -3,13 +3,13 @@ package io.quorate.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Query;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.MemoryStore;
-import io.quorate.core.state.Query;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.quorate.replica;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Version;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

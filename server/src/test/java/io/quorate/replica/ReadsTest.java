@@ -6,7 +6,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,15 +2,15 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Recovered;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Keyspaces;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Recovered;
-import io.quorate.core.state.Outcome;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.quorate.replica;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Outcome;
 
 import java.util.Optional;
 

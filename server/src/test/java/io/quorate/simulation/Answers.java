@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Version;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.quorate.boot.BackupFiles;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.StateShelf;

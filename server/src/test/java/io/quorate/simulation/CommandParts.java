@@ -1,9 +1,9 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Compare;
-import io.quorate.core.state.Keys;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Keys;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class CommandParts {
     }
 
     /** The puts of a transaction's list. */
-    static List<Command.Put> puts(List<io.quorate.core.state.Operation> operations) {
+    static List<Command.Put> puts(List<io.quorate.core.command.Operation> operations) {
         List<Command.Put> puts = new ArrayList<>();
         for (var operation : operations) {
             if (operation instanceof Command.Put put) puts.add(put);

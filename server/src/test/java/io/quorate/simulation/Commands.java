@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.Version;
 import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Outcome;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Objection;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
@@ -17,7 +18,6 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Promise;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.engine.Target;
-import io.quorate.core.state.Objection;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;

@@ -3,13 +3,13 @@ package io.quorate.simulation;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.Keyspaces;
 import io.quorate.core.state.RangeCursor;
-import io.quorate.core.state.Version;
 
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Usage;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.KeyspaceLimits;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Operation;
-import io.quorate.core.state.Outcome;
-import io.quorate.core.state.Usage;
 import io.quorate.simulation.TrueKeyspaces.Held;
 
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.simulation;
 
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 
 import java.util.SplittableRandom;
 import java.util.function.Consumer;

@@ -3,11 +3,11 @@ package io.quorate.simulation;
 import static io.quorate.simulation.Gap.dense;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Digest;
 
 import java.util.Arrays;
 import java.util.Collection;

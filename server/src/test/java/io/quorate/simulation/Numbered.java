@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 
 /**
  * How a registered client numbers a write, however often it sends it.

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.Objection;
 
 import java.util.TreeMap;
 

@@ -2,10 +2,10 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Version;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Version;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Version;
 import io.quorate.verify.Condition;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryRecorder;

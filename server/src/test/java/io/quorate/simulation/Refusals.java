@@ -5,8 +5,8 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Objection;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.Objection;
 import io.quorate.replica.Failure;
 
 import java.util.Optional;

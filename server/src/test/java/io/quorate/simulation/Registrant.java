@@ -7,8 +7,8 @@ import io.quorate.client.core.Numbering;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Tenure;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 
 import java.util.List;
 import java.util.Optional;

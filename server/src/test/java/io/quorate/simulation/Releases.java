@@ -2,12 +2,12 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.state.ClusterVersion;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 
 import java.util.SplittableRandom;
 import java.util.TreeSet;

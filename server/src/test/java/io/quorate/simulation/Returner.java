@@ -4,11 +4,11 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
 import io.quorate.replica.Arrival;
 
 import java.util.ArrayList;

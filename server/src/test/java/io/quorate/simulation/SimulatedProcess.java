@@ -11,7 +11,7 @@ import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.raft.RaftEngine;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Durability;

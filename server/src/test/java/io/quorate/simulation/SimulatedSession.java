@@ -4,8 +4,8 @@ import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Floors.Place;
 import io.quorate.client.core.Guarantee;
+import io.quorate.core.command.Version;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.Version;
 
 import java.util.ArrayList;
 import java.util.EnumSet;

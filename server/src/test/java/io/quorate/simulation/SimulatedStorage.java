@@ -1,10 +1,10 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.Family;
-import io.quorate.core.state.MemoryStore;
-import io.quorate.core.state.Store;
+import io.quorate.core.command.Digest;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.Store;
 import io.quorate.replica.journal.MemoryDisk;
 import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.StateShelf;

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.state.DigestVerdict;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.replica.digest.DigestEvent;
 
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Standing;

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.core.state.Keyspace;
+import io.quorate.core.command.Keyspace;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,16 +2,16 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Compare;
-import io.quorate.core.state.Fence;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Outcome;
-import io.quorate.core.state.Previous;
-import io.quorate.core.state.Query;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Version;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class Transactions {
 
     /** The steps, one after the other. */
     static Command.Txn command(Operation.Wish.Txn wish) {
-        List<io.quorate.core.state.Operation> operations = new ArrayList<>();
+        List<io.quorate.core.command.Operation> operations = new ArrayList<>();
         for (Operation.Step step : wish.steps()) {
             operations.add(
                     switch (step) {

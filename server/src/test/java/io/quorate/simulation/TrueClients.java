@@ -1,11 +1,11 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KnownClient;
-import io.quorate.core.state.Limits;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
 
 import java.util.ArrayList;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Fence;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Objection;
 
 import java.util.HashMap;
 import java.util.Map;

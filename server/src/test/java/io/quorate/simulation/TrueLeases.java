@@ -1,13 +1,13 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keys;
 import io.quorate.core.state.KnownLease;
-import io.quorate.core.state.Limits;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.Objection;
 
 /** Learns of every write that is carried out. */
 interface TrueListener {

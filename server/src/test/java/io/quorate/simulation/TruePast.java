@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
 
 import java.util.ArrayList;
 import java.util.List;

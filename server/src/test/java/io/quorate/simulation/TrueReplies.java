@@ -2,8 +2,8 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Version;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,17 +2,17 @@ package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Query;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Compare;
-import io.quorate.core.state.Fence;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
-import io.quorate.core.state.Query;
 import io.quorate.verify.watch.Change;
 
 import java.util.ArrayList;
@@ -258,7 +258,7 @@ final class TrueState {
                     .map(Objection.UnknownLease::new);
         }
 
-        private List<io.quorate.core.state.Operation> taken(Command.Txn txn) {
+        private List<io.quorate.core.command.Operation> taken(Command.Txn txn) {
             return txn.compares().stream().allMatch(this::holds) ? txn.success() : txn.failure();
         }
 

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Keyspace;
+import io.quorate.core.command.Keyspace;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.watch.WatchCheck;
 import io.quorate.verify.watch.Watched;

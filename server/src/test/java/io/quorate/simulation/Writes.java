@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Version;
+import io.quorate.core.command.Version;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ForgetClientRequest;

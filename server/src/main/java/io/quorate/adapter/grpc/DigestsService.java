@@ -1,9 +1,9 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.state.DigestReport;
-import io.quorate.core.state.DigestReport.Said;
-import io.quorate.core.state.DigestVerdict;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Standing;

@@ -2,8 +2,8 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.CampaignResponse;

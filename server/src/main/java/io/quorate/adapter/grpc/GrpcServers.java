@@ -8,9 +8,9 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Limits;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.Limits;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.watch.WatchHub;
 

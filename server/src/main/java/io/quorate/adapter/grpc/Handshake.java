@@ -1,8 +1,8 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.state.ClusterVersion;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerWelcome;
 import io.quorate.replica.Recognition;

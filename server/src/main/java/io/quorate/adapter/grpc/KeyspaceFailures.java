@@ -2,8 +2,8 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorate.core.state.KeyspaceLimits;
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Objection;
 import io.quorate.v1.ErrorReason;
 
 /** Translates failures that concern keyspaces to gRPC statuses. */

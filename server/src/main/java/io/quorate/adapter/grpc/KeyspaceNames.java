@@ -1,9 +1,9 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.Keyspaces;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
 import io.quorate.replica.ReadAnswer;

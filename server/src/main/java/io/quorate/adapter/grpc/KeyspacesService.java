@@ -2,11 +2,11 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.KeyspaceLimits;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceRequest;

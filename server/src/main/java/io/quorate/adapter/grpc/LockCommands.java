@@ -2,15 +2,15 @@ package io.quorate.adapter.grpc;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Compare;
-import io.quorate.core.state.Fence;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.Operation;
-import io.quorate.core.state.Outcome;
-import io.quorate.core.state.Previous;
-import io.quorate.core.state.Query;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
 
 import java.util.List;
 import java.util.Optional;

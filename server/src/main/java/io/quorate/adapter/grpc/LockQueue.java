@@ -3,14 +3,14 @@ package io.quorate.adapter.grpc;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Version;
 import io.quorate.core.state.KeySpan;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Limits;
 import io.quorate.core.state.Page;
 import io.quorate.core.state.RangeCursor;
-import io.quorate.core.state.Version;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

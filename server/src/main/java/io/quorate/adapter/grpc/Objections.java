@@ -2,7 +2,7 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.Objection;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;

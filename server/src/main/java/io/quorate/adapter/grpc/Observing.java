@@ -1,9 +1,9 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.core.command.KeyVersion;
 import io.quorate.core.state.Interest;
 import io.quorate.core.state.KeySpan;
-import io.quorate.core.state.KeyVersion;
 import io.quorate.replica.Failure;
 import io.quorate.replica.watch.WatchEnd;
 import io.quorate.v1.LeaderResponse;

@@ -1,8 +1,8 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;

@@ -2,10 +2,10 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.core.Bytes;
-import io.quorate.core.state.KeyVersion;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Selection;
 import io.quorate.core.state.Page;
 import io.quorate.core.state.RangeCursor;
-import io.quorate.core.state.Selection;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeResponse;

@@ -2,10 +2,10 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Selection;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.Limits;
 import io.quorate.core.state.RangeCursor;
-import io.quorate.core.state.Selection;
 import io.quorate.replica.Failure;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;

@@ -1,11 +1,11 @@
 package io.quorate.adapter.grpc;
 
-import io.quorate.core.state.Selection;
-import io.quorate.core.state.Selection.Direction;
-import io.quorate.core.state.Selection.Filter;
-import io.quorate.core.state.Selection.Kept;
-import io.quorate.core.state.Selection.Order;
-import io.quorate.core.state.Selection.SortBy;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Selection.Direction;
+import io.quorate.core.command.Selection.Filter;
+import io.quorate.core.command.Selection.Kept;
+import io.quorate.core.command.Selection.Order;
+import io.quorate.core.command.Selection.SortBy;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeOrder;
 import io.quorate.v1.RangeRequest;

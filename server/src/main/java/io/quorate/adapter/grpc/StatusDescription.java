@@ -3,9 +3,9 @@ package io.quorate.adapter.grpc;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.ClusterVersion;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.ReplicaStatus;

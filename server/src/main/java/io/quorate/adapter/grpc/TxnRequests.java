@@ -2,17 +2,17 @@ package io.quorate.adapter.grpc;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Compare;
-import io.quorate.core.state.Compare.Field;
-import io.quorate.core.state.Compare.Relation;
-import io.quorate.core.state.Compare.Test;
-import io.quorate.core.state.Keys;
-import io.quorate.core.state.Limits;
-import io.quorate.core.state.Operation;
-import io.quorate.core.state.Previous;
-import io.quorate.core.state.Query;
-import io.quorate.core.state.Selection;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Compare.Field;
+import io.quorate.core.command.Compare.Relation;
+import io.quorate.core.command.Compare.Test;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Selection;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.Txn;

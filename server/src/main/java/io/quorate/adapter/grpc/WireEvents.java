@@ -1,8 +1,8 @@
 package io.quorate.adapter.grpc;
 
+import io.quorate.core.command.Version;
 import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.KeyEvent;
-import io.quorate.core.state.Version;
 import io.quorate.v1.Event;
 import io.quorate.v1.KeyValue;
 

@@ -3,8 +3,8 @@ package io.quorate.adapter.grpc;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.KeyValue;

@@ -2,11 +2,11 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Limits;
-import io.quorate.core.state.Objection;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Failure;

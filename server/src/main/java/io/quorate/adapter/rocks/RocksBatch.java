@@ -1,8 +1,8 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
-import io.quorate.core.state.StoreBatch;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.StoreCursor;
+import io.quorate.core.store.StoreCursor;
 
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;

@@ -1,8 +1,8 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
 import io.quorate.core.state.Rows;
+import io.quorate.core.store.Family;
 
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;

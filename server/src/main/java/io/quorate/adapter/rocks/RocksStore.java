@@ -2,11 +2,11 @@ package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Family;
 import io.quorate.core.state.Rows;
-import io.quorate.core.state.Store;
-import io.quorate.core.state.StoreBatch;
-import io.quorate.core.state.StoreView;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreView;
 
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;

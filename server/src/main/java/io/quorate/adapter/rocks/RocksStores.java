@@ -1,6 +1,6 @@
 package io.quorate.adapter.rocks;
 
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.snapshot.Stores;
 
 import java.nio.file.Path;

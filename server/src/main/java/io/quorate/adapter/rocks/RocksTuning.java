@@ -1,6 +1,6 @@
 package io.quorate.adapter.rocks;
 
-import io.quorate.core.state.Family;
+import io.quorate.core.store.Family;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;

@@ -1,9 +1,9 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
-import io.quorate.core.state.StoreCursor;
-import io.quorate.core.state.StoreView;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;

@@ -1,5 +1,5 @@
 /**
- * Implements {@link io.quorate.core.state.Store} with RocksDB. This package must not know what the
+ * Implements {@link io.quorate.core.store.Store} with RocksDB. This package must not know what the
  * rows mean, nor any other adapter. RocksDB's write-ahead log is off, because the journal already
  * serves as one.
  *

@@ -1,8 +1,12 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 
 import java.util.Optional;
 

@@ -2,6 +2,12 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 
 /**
  * The {@link ClusterVersion} that the cluster has agreed on in the log. It has a row in META once

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.Limits;
+
 /**
  * Counts the bytes of rows that the entries of one batch have looked at. Everything that they
  * delete, read or answer is in memory at some time before the batch is written. So when the count

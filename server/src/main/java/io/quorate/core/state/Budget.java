@@ -1,6 +1,9 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Rules;
 
 import java.util.Optional;
 

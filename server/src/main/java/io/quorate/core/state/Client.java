@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.Command;
+
 /**
  * A registered client, whose changes take effect exactly once.
  *

@@ -1,6 +1,12 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Varints;
 
 /**
  * The rows of registered clients in {@link Family#META}: their {@link Client} records, and the

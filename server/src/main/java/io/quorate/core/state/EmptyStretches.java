@@ -1,6 +1,8 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreCursor;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,21 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Rules;
+import io.quorate.core.command.Version;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,8 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Selection;
+
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.store.StoreBatch;
+
 /**
  * History rows that no request can reach any more, found in a view of the current or an earlier
  * state.

@@ -1,6 +1,8 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
 
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package io.quorate.core.state;
 
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
+
 /**
  * A stretch of changes to which no row of HISTORY leads any more.
  *

@@ -2,9 +2,21 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rules;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 
 import java.util.ArrayList;
 import java.util.List;

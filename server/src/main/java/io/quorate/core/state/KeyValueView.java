@@ -2,7 +2,13 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
 

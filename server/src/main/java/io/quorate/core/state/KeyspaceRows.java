@@ -1,6 +1,12 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Varints;
 
 /**
  * The rows of keyspaces in {@link Family#META}: {@code 's', keyspace} has a {@link Keyspace}, with

@@ -1,6 +1,14 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 
 /**
  * The members' last reports on their states, and the verdict on them. They are rows of META, which

@@ -1,6 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
 
 import java.util.Arrays;
 import java.util.Optional;

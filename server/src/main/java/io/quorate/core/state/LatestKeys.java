@@ -1,5 +1,8 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.store.StoreCursor;
+
 import java.util.Optional;
 
 /** The live keys of a range: a scan of LATEST. */

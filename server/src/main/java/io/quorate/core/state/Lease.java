@@ -1,6 +1,9 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Varints;
 
 /**
  * A lease. When it ends, the attached keys are removed.

@@ -1,6 +1,8 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
 
 /**
  * The rows of leases in {@link Family#META}: {@code 'l', lease} has a {@link Lease}, and {@code

@@ -2,6 +2,8 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.state.EmptyStretches.Span;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreView;
 
 import java.util.List;
 import java.util.Optional;

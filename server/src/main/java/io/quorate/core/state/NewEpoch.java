@@ -1,7 +1,13 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 /**
  * Turns a saved state into that of a new cluster. The old cluster may have continued after the

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.KeyVersion;
+
 import java.util.List;
 
 /**

@@ -1,6 +1,10 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Version;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
 

@@ -1,6 +1,11 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
 
 import java.util.Map;
 import java.util.NavigableMap;

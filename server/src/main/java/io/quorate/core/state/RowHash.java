@@ -1,6 +1,9 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -2,7 +2,12 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.Varints;
 
 /**
  * Encodes and decodes the rows of the store.

@@ -1,5 +1,9 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Selection;
+
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.store.StoreBatch;
+
 /**
  * A part of the state that is in memory and in rows of the store. The entries of a batch change it
  * step by step, and the changes become valid once the store has the batch.

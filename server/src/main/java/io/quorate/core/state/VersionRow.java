@@ -1,6 +1,9 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Version;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.Varints;
 
 /**
  * A version as a row's value: {@code flags, mod revision, (ordinal), mod - create revision,

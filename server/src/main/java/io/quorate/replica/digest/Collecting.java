@@ -1,12 +1,12 @@
 package io.quorate.replica.digest;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Weight;
+import io.quorate.core.command.DigestReports;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.DigestReport;
-import io.quorate.core.state.DigestReport.Said;
-import io.quorate.core.state.DigestReport.Weight;
-import io.quorate.core.state.DigestReports;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorate.replica.digest;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.state.DigestVerdict;
+import io.quorate.core.command.DigestVerdict;
 
 import java.util.SortedSet;
 

@@ -1,7 +1,7 @@
 package io.quorate.replica.digest;
 
+import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.state.DigestReport.Said;
 
 /**
  * A member's report to the leader on its state.

@@ -1,8 +1,8 @@
 package io.quorate.replica.digest;
 
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.DigestReports;
-import io.quorate.core.state.DigestVerdict;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
 
 /**
  * What a replica knows about its own state and the other members' states.

@@ -2,15 +2,15 @@ package io.quorate.replica.digest;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Target;
-import io.quorate.core.state.ClusterVersion;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.DigestReport.Said;
-import io.quorate.core.state.DigestReports;
 import io.quorate.core.state.DigestScan;
-import io.quorate.core.state.DigestVerdict;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.replica.digest;
 
-import io.quorate.core.state.Digest;
+import io.quorate.core.command.Digest;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;

@@ -1,6 +1,6 @@
 package io.quorate.replica.history;
 
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
 import io.quorate.core.state.HistoryMarks;
 import io.quorate.core.state.KeyValueMachine;
 

@@ -3,7 +3,7 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
 

@@ -2,7 +2,7 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.Digested;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFull;
 

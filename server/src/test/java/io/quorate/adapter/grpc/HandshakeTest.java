@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Member.Standing;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Members.Phase;
-import io.quorate.core.state.ClusterVersion;
 import io.quorate.peer.v1.Hello;
 
 import org.junit.jupiter.api.Test;

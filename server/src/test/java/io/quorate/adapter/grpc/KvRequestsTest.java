@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Objection;
 import io.quorate.core.session.Floor;
-import io.quorate.core.state.Objection;
 import io.quorate.replica.Standing;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -33,7 +33,7 @@ final class KvRequestsTest {
                     new Headers(
                             new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft")));
 
-    private static Optional<io.quorate.core.state.Keyspace> none() {
+    private static Optional<io.quorate.core.command.Keyspace> none() {
         return Optional.empty();
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeaseResponse;
 

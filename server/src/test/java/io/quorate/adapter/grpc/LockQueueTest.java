@@ -7,14 +7,14 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.MemoryStore;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.v1.Fence;
 
 import org.junit.jupiter.api.Test;

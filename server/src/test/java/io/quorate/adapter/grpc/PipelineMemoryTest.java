@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.Failure;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Outcome;
 import io.quorate.replica.Failure;
 import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.StateShelf;

@@ -1,10 +1,10 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Outcome;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Failure;

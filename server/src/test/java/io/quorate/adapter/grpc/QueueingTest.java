@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keyspaces;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.v1.Fence;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;

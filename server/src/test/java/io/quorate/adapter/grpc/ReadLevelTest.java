@@ -10,7 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
 import io.quorate.replica.ReadAnswer;

@@ -1,11 +1,11 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MemoryStore;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.watch.PageWork;
 import io.quorate.replica.watch.WatchHub;

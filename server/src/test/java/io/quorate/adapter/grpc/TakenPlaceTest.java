@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.state.Objection;
+import io.quorate.core.command.Objection;
 import io.quorate.replica.Failure;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;

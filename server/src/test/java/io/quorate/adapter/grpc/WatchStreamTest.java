@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keyspaces;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 

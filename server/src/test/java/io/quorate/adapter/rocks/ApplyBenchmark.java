@@ -3,12 +3,12 @@ package io.quorate.adapter.rocks;
 import com.sun.management.OperatingSystemMXBean;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Family;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keyspaces;
+import io.quorate.core.store.Family;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
-import io.quorate.core.state.StoreBatch;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.KeyVersion;
-import io.quorate.core.state.Keyspaces;
 import io.quorate.core.state.RangeCursor;
 
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.state.KeyValueHistories;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Family;
+import io.quorate.core.store.Family;
 
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
 import io.quorate.core.state.Rows;
-import io.quorate.core.state.Store;
-import io.quorate.core.state.StoreBatch;
-import io.quorate.core.state.StoreContract;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreContract;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

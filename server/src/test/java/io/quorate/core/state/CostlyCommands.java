@@ -1,6 +1,17 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Selection;
 
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,15 @@ package io.quorate.core.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Operation;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.api.Test;
 

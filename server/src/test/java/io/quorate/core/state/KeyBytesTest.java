@@ -4,7 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.store.Store;
+
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 

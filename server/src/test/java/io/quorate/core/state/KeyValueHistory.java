@@ -4,8 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.RandomCommands;
+import io.quorate.core.command.Usage;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import io.quorate.core.store.MemoryStore;
+
 import org.junit.jupiter.api.Test;
 
 /** Random histories on the store in memory. */

@@ -4,7 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Usage;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -5,7 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Usage;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.api.Test;
 

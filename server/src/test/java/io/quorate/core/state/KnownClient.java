@@ -1,5 +1,11 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.Command;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,9 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Weight;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.DigestReport.Said;
-import io.quorate.core.state.DigestReport.Weight;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

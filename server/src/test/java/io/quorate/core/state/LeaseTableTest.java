@@ -3,7 +3,19 @@ package io.quorate.core.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,22 @@
 package io.quorate.core.state;
 
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Usage;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
 import java.util.Optional;
 
 /** Keyspaces of any number, made in a store before there is a machine on it. */
-final class MadeKeyspaces {
+public final class MadeKeyspaces {
 
     private MadeKeyspaces() {}
 
     /** Makes them, without limits, so that a crash finds them. */
-    static void in(Store store, int... ids) {
+    public static void in(Store store, int... ids) {
         StoreBatch batch = store.batch();
         var digest = new LiveDigest(store);
         for (int id : ids) {

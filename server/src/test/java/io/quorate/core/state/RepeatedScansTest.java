@@ -5,7 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.store.MeteredStore;
 
 import org.junit.jupiter.api.Test;
 

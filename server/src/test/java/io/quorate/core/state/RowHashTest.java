@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.store.Family;
 
 import org.junit.jupiter.api.Test;
 

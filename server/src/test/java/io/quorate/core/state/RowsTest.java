@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.LogId;
 
 import org.junit.jupiter.api.Test;

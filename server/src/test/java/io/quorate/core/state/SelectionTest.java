@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Selection.Direction;
+import io.quorate.core.command.Selection.Filter;
+import io.quorate.core.command.Selection.Kept;
+import io.quorate.core.command.Selection.Order;
+import io.quorate.core.command.Selection.SortBy;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Selection.Direction;
-import io.quorate.core.state.Selection.Filter;
-import io.quorate.core.state.Selection.Kept;
-import io.quorate.core.state.Selection.Order;
-import io.quorate.core.state.Selection.SortBy;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,19 +1,33 @@
 package io.quorate.core.state;
 
-import static io.quorate.core.state.Compare.Field.CREATE_REVISION;
-import static io.quorate.core.state.Compare.Field.LEASE;
-import static io.quorate.core.state.Compare.Field.MOD_REVISION;
-import static io.quorate.core.state.Compare.Field.VERSION;
-import static io.quorate.core.state.Compare.Relation.EQUAL;
-import static io.quorate.core.state.Compare.Relation.GREATER;
-import static io.quorate.core.state.Compare.Relation.LESS;
-import static io.quorate.core.state.Compare.Relation.NOT_EQUAL;
+import static io.quorate.core.command.Compare.Field.CREATE_REVISION;
+import static io.quorate.core.command.Compare.Field.LEASE;
+import static io.quorate.core.command.Compare.Field.MOD_REVISION;
+import static io.quorate.core.command.Compare.Field.VERSION;
+import static io.quorate.core.command.Compare.Relation.EQUAL;
+import static io.quorate.core.command.Compare.Relation.GREATER;
+import static io.quorate.core.command.Compare.Relation.LESS;
+import static io.quorate.core.command.Compare.Relation.NOT_EQUAL;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Outcome.Branch;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Outcome.Branch;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

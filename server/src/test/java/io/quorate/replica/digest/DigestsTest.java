@@ -6,19 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Weight;
+import io.quorate.core.command.DigestReports;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.DigestReport;
-import io.quorate.core.state.DigestReport.Said;
-import io.quorate.core.state.DigestReport.Weight;
-import io.quorate.core.state.DigestReports;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Version;
 
 import java.io.IOException;
 import java.util.ArrayList;

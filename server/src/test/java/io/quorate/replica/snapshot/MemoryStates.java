@@ -1,12 +1,12 @@
 package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Family;
-import io.quorate.core.state.MemoryStore;
-import io.quorate.core.state.Store;
-import io.quorate.core.state.StoreBatch;
-import io.quorate.core.state.StoreCursor;
-import io.quorate.core.state.StoreView;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
 import io.quorate.replica.journal.DiskFull;

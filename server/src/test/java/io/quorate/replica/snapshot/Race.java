@@ -1,6 +1,6 @@
 package io.quorate.replica.snapshot;
 
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 
 import java.io.IOException;
 import java.util.Optional;

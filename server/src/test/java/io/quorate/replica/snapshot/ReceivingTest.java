@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Store;
+import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.Family;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.StoreBatch;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
 

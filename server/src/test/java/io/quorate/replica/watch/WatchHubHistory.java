@@ -8,7 +8,7 @@ import static io.quorate.replica.watch.WatchedMachine.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
 import io.quorate.core.state.Interest;
 
 import java.util.ArrayList;

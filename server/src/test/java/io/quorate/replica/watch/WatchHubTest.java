@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
 import io.quorate.core.state.Interest;
 import io.quorate.core.state.KeyEvent;
 

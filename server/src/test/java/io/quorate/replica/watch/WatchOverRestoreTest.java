@@ -6,8 +6,8 @@ import static io.quorate.replica.watch.WatchedMachine.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.CommandCodec;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

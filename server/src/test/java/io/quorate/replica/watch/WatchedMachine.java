@@ -3,10 +3,12 @@ package io.quorate.replica.watch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.ChangeId;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
 import io.quorate.core.state.ForgottenPage;
 import io.quorate.core.state.ForgottenStretch;
 import io.quorate.core.state.Interest;
@@ -14,9 +16,7 @@ import io.quorate.core.state.KeyEvent;
 import io.quorate.core.state.KeySpan;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.KeyspaceLimits;
-import io.quorate.core.state.MemoryStore;
+import io.quorate.core.store.MemoryStore;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import io.quorate.adapter.grpc.MalformedMessage;
 import io.quorate.adapter.grpc.Payloads;
 import io.quorate.adapter.grpc.PeerCodec;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.DigestReport.Said;
 import io.quorate.peer.v1.DigestSum;
 import io.quorate.replica.digest.DigestMessage;
 

@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.MalformedMessage;
 import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage;
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.DigestReport.Said;
 import io.quorate.peer.v1.DigestSum;
 import io.quorate.replica.digest.DigestMessage;
 

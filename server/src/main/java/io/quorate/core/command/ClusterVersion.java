@@ -1,0 +1,24 @@
+package io.quorate.core.command;
+
+/**
+ * The version that a cluster has agreed on, which every member understands. The log holds it
+ * ({@link Command.RaiseVersion}), so it changes at one entry, and it only grows. The software knows
+ * all versions up to {@link #NEWEST}.
+ *
+ * <p>What an existing kind of entry does never changes. New behaviour is a new kind or flag, and a
+ * leader writes it only once the cluster has the version that brought it. So members of two
+ * releases come to the same state while a cluster is upgraded, and a member can go back to its old
+ * release until the version is raised.
+ *
+ * <p>{@code docs/storage.md} has the table of what each version brought.
+ */
+public final class ClusterVersion {
+
+    /** The version of a cluster whose log has never raised it. */
+    public static final int FIRST = 1;
+
+    /** The highest version that this software understands. */
+    public static final int NEWEST = 2;
+
+    private ClusterVersion() {}
+}

@@ -1,0 +1,174 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+
+import java.util.List;
+
+/** A command that a log entry carries for the state machine. */
+public sealed interface Command {
+
+    /** A command that changes keys, with or without a fence. */
+    sealed interface Write extends Command {}
+
+    /** A command that changes keys, and that a transaction may contain. */
+    sealed interface Change extends Write, Operation {}
+
+    /** A change that takes effect only if its fence is still valid when the entry is applied. */
+    record Fenced(Fence fence, Change change) implements Write {}
+
+    /**
+     * Stores a value under a key.
+     *
+     * @param lease the lease to attach the key to; 0 for none
+     * @param ttlNanos the key's time to live in log time, which another put restarts. The state
+     *     machine attaches the key to a lease of its own, and removes it when that lease ends; 0
+     *     for no limit
+     */
+    record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
+            implements Change {
+
+        /** One that lives as long as a lease. */
+        public Put(int keyspace, Bytes key, Bytes value, long lease, Previous previous) {
+            this(keyspace, key, value, lease, 0, previous);
+        }
+
+        /** One under no lease. */
+        public Put(int keyspace, Bytes key, Bytes value, Previous previous) {
+            this(keyspace, key, value, 0, previous);
+        }
+
+        /** One under no lease that does not ask for the previous version. */
+        public Put(int keyspace, Bytes key, Bytes value) {
+            this(keyspace, key, value, Previous.LEFT_OUT);
+        }
+    }
+
+    /** Removes the keys that exist. */
+    record Delete(Keys keys, Previous previous) implements Change {
+
+        /** The removal of one key that does not ask for its last version. */
+        public Delete(int keyspace, Bytes key) {
+            this(new Keys.One(keyspace, key), Previous.LEFT_OUT);
+        }
+    }
+
+    /**
+     * Executes one of two lists of operations atomically: all of them or, if the command is
+     * refused, none. Each operation sees the effects of the earlier ones. All changes get the same
+     * revision.
+     *
+     * @param compares the conditions on the earlier state. If all hold, the first list is executed,
+     *     else the second
+     */
+    record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
+            implements Change {}
+
+    /**
+     * Registers a client whose changes take effect exactly once (Ongaro's thesis, section 6.3). The
+     * client's id is the index of this entry, so it is unique.
+     *
+     * @param ttlNanos how long the table keeps the client after its last command, in log time; at
+     *     least 1
+     */
+    record RegisterClient(long ttlNanos, Order order) implements Command {}
+
+    /** The order in which a client's changes take effect. */
+    enum Order {
+        /** In the order of their sequence numbers, without gaps. */
+        BY_SEQUENCE,
+        /** In the order in which they reach the log. */
+        ANY
+    }
+
+    /** Renews a client's time to live. */
+    record KeepClient(long client) implements Command {}
+
+    /** Removes a client from the table, with all its kept outcomes. */
+    record ForgetClient(long client) implements Command {}
+
+    /**
+     * A client's change, which takes effect once, even if the log contains it several times.
+     *
+     * @param client the client's id
+     * @param sequence the change's own number among the client's, from 1
+     * @param lowestUnanswered the client has received the answers to all changes below this
+     *     sequence; at most {@code sequence}
+     * @param change a {@link Write} in its encoded form
+     */
+    record Once(long client, long sequence, long lowestUnanswered, Bytes change)
+            implements Command {}
+
+    /**
+     * Grants a lease. When it ends, the keys attached to it are removed.
+     *
+     * @param lease the lease's id; 0 to use the index of this entry
+     * @param ttlNanos the lease's time to live, in log time; at least 1
+     */
+    record GrantLease(long lease, long ttlNanos) implements Command {}
+
+    /** Renews a lease: its full time to live starts again. */
+    record KeepLease(long lease) implements Command {}
+
+    /** Reads a lease's remaining time. */
+    record LookAtLease(long lease) implements Command {}
+
+    /** Ends a lease now. */
+    record RevokeLease(long lease) implements Command {}
+
+    /**
+     * Compacts the history before a revision, which becomes the first readable one.
+     *
+     * @param revision above the one of the last compaction, and at most the newest
+     */
+    record Compact(long revision) implements Command {}
+
+    /**
+     * Compacts history older than a given time, as far as the state knows its age. To know it, the
+     * state records the current revision at each such command.
+     *
+     * @param keepNanos the minimum time for which history is kept, in log time; at least 1
+     */
+    record CompactOlder(long keepNanos) implements Command {}
+
+    /**
+     * Creates a keyspace.
+     *
+     * @param name one that {@link Keyspaces#whyInvalidName} does not object to
+     */
+    record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
+            implements Command {}
+
+    /** Changes a keyspace's limits. */
+    record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
+
+    /** Deletes a keyspace and all its keys. */
+    record DeleteKeyspace(int keyspace) implements Command {}
+
+    /**
+     * Advances the time of the log to this value, unless it is already later.
+     *
+     * @param nanos the time since the group began, without the periods that had no leader
+     */
+    record Clock(long nanos) implements Command {}
+
+    /**
+     * Advances the time of the log like {@link Clock}, and ends due leases, up to the limit of one
+     * entry. Leases that clients hold end first. Exists since cluster version 2.
+     *
+     * @param nanos as in {@link Clock}
+     */
+    record EndDue(long nanos) implements Command {}
+
+    /**
+     * Raises the {@link ClusterVersion} to one that all members understand.
+     *
+     * @param version at least 1; a lower one than the cluster has changes nothing
+     */
+    record RaiseVersion(int version) implements Command {}
+
+    /**
+     * Compares the members' reports on their states after an earlier entry. The next reports will
+     * describe the states after this entry.
+     */
+    record CompareDigests(DigestReports reports) implements Command {}
+}

@@ -1,0 +1,60 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.RowReader;
+
+import java.util.HexFormat;
+
+/**
+ * A 128-bit digest of a replica's live state. It is the sum of one hash for each row. So it does
+ * not depend on the order of writes, and a change costs only the rows that it touches (Bellare and
+ * Micciancio, "A New Paradigm for Collision-Free Hashing", 1997, AdHash). Replicas that have
+ * applied the same entries have equal digests. If two digests differ, the states differ.
+ *
+ * <p>It finds accidents and bugs. It does not protect against an attacker who chooses rows to
+ * deceive it.
+ */
+public record Digest(long high, long low) {
+
+    /** How many bytes it takes. */
+    public static final int BYTES = 2 * Long.BYTES;
+
+    /** Of no rows. */
+    public static final Digest NOTHING = new Digest(0, 0);
+
+    /** The sum of both, as numbers of 128 bits. */
+    public Digest plus(Digest other) {
+        long sum = low + other.low;
+        long carry = Long.compareUnsigned(sum, low) < 0 ? 1 : 0;
+        return new Digest(high + other.high + carry, sum);
+    }
+
+    /** The digest that gives this one when the other is added to it. */
+    public Digest minus(Digest other) {
+        long borrow = Long.compareUnsigned(low, other.low) < 0 ? 1 : 0;
+        return new Digest(high - other.high - borrow, low - other.low);
+    }
+
+    /** The bytes, the highest first. */
+    public Bytes encode() {
+        byte[] to = new byte[BYTES];
+        BigEndian.putLong(to, 0, high);
+        BigEndian.putLong(to, Long.BYTES, low);
+        return Bytes.wrap(to);
+    }
+
+    /** The digest of these bytes. */
+    public static Digest decode(Bytes bytes) {
+        RowReader reader = new RowReader(bytes, "a digest");
+        Digest digest = new Digest(reader.fixedLong(), reader.fixedLong());
+        reader.end();
+        return digest;
+    }
+
+    /** In hexadecimal, 32 digits. */
+    @Override
+    public String toString() {
+        return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.core.command;
+
+import io.quorate.core.NodeId;
+
+import java.util.Optional;
+
+/** One member's report on its state after an entry. */
+public record DigestReport(NodeId node, Weight weight, Said said) {
+
+    /** Whether the member counts in the search for a majority. */
+    public enum Weight {
+        VOTER,
+        LEARNER
+    }
+
+    /** The content of a report. */
+    public sealed interface Said {
+
+        /** The state has this digest at this revision. */
+        record Comes(long revision, Digest digest) implements Said {}
+
+        /**
+         * The member has found rows that differ from what it wrote.
+         *
+         * @param kept the digest that the member kept while it applied entries, which its state
+         *     should have; in the log from {@link ClusterVersion} 2 on
+         */
+        record Damaged(Optional<Comes> kept) implements Said {
+
+            /** Damage without a kept digest. */
+            public Damaged() {
+                this(Optional.empty());
+            }
+        }
+
+        /** The member did not report in time. */
+        record Silent() implements Said {}
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.core.command;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The limits of a keyspace. They are stored in rows and checked when commands are applied, so all
+ * replicas decide alike. A lower limit removes nothing. It only refuses commands that would make
+ * the keyspace grow.
+ *
+ * @param keysMax the limit on the number of live keys; 0 for none
+ * @param bytesMax the limit on the bytes of live keys and their values; 0 for none
+ * @param valueBytesMax the limit on the bytes of one value; 0 for {@link Limits#VALUE_BYTES_MAX}
+ */
+public record KeyspaceLimits(long keysMax, long bytesMax, long valueBytesMax) {
+
+    /** No limits except those of every keyspace. */
+    public static final KeyspaceLimits NONE = new KeyspaceLimits(0, 0, 0);
+
+    /** New limits. An empty one stays as it is. */
+    public record Alteration(
+            OptionalLong keysMax, OptionalLong bytesMax, OptionalLong valueBytesMax) {
+
+        /** Why a keyspace cannot be given these limits; empty if it can. */
+        Optional<String> whyInvalid() {
+            if (keysMax.isEmpty() && bytesMax.isEmpty() && valueBytesMax.isEmpty()) {
+                return Optional.of("the request names no limit to change");
+            }
+            return NONE.altered(this).whyInvalid();
+        }
+    }
+
+    public KeyspaceLimits altered(Alteration by) {
+        return new KeyspaceLimits(
+                by.keysMax().orElse(keysMax),
+                by.bytesMax().orElse(bytesMax),
+                by.valueBytesMax().orElse(valueBytesMax));
+    }
+
+    /** Why a keyspace cannot have these limits; empty if it can. */
+    Optional<String> whyInvalid() {
+        if (keysMax < 0 || bytesMax < 0) return Optional.of("a keyspace's limit is over 2^63");
+        if (valueBytesMax < 0 || valueBytesMax > Limits.VALUE_BYTES_MAX) {
+            return Optional.of(
+                    "a keyspace cannot allow values of more than "
+                            + Limits.VALUE_BYTES_MAX
+                            + " bytes");
+        }
+        return Optional.empty();
+    }
+
+    /** Whether a value of this size is too large. */
+    public boolean isTooLarge(int valueBytes) {
+        return valueBytesMax > 0 && valueBytes > valueBytesMax;
+    }
+
+    /** Whether there is a limit on keys or bytes. */
+    public boolean areOfUsage() {
+        return keysMax > 0 || bytesMax > 0;
+    }
+
+    /** Whether a change makes the keyspace grow beyond its limits. */
+    public boolean isOver(Usage before, Usage after) {
+        return isOver(keysMax, before.keys(), after.keys())
+                || isOver(bytesMax, before.bytes(), after.bytes());
+    }
+
+    private static boolean isOver(long max, long before, long after) {
+        return max > 0 && after > max && after > before;
+    }
+}

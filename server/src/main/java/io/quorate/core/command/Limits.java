@@ -1,0 +1,265 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+
+/**
+ * Limits on commands. A node checks them before it proposes a command, and never when it applies
+ * one, because every replica has to apply what the log contains, whatever its own limits are.
+ */
+public final class Limits {
+
+    /** The longest key, in bytes. A key is in up to three rows, and in every index of them. */
+    public static final int KEY_BYTES_MAX = 8_192;
+
+    /** The longest value, in bytes. Messages, batches and caches hold values whole. */
+    public static final int VALUE_BYTES_MAX = 1 << 20;
+
+    /** The longest put or transaction in its encoded form, in bytes. */
+    static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
+
+    /**
+     * The longest command in its encoded form, in bytes: a fenced change of a registered client.
+     */
+    public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 64;
+
+    /**
+     * The most bytes of entries to give to one {@code KeyValueMachine.apply}. A batch is in memory
+     * three times while it is written, and the loop does nothing else in that time.
+     */
+    public static final int APPLY_BYTES_MAX = 4 << 20;
+
+    /**
+     * A batch ends once its entries have looked at this many bytes of rows. Entries of a few bytes
+     * may delete, read and answer megabytes each.
+     */
+    public static final int APPLY_WORK_BYTES_MAX = 4 << 20;
+
+    /** How many operations or conditions one list of a transaction may hold. */
+    public static final int TXN_LIST_MAX = 128;
+
+    /** How many operations and conditions a transaction may hold in all, nested ones included. */
+    public static final int TXN_TOTAL_MAX = 512;
+
+    /** How deep transactions may be nested; one that holds none is 1 deep. */
+    public static final int TXN_DEPTH_MAX = 4;
+
+    /**
+     * How many keys in ranges one entry may look at. Apply depends on it, so it must never change.
+     */
+    public static final int ENTRY_KEYS_MAX = 10_000;
+
+    /**
+     * How many bytes of versions one entry may end and read, not counting the first version. Apply
+     * depends on it, so it must never change.
+     */
+    public static final int ENTRY_BYTES_MAX = 2 << 20;
+
+    /**
+     * How many bytes of versions one entry may look at for any purpose, from cluster version 2 on.
+     * A slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
+     */
+    public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
+
+    /**
+     * How many bytes of keys one entry may remove, from cluster version 2 on. Each key is in up to
+     * four rows of the batch. Apply depends on it, so it must never change.
+     */
+    public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
+
+    /**
+     * How many bytes of a range are kept while it is sorted. With a limit on the number of keys,
+     * fewer are kept.
+     */
+    public static final int SORTED_BYTES_MAX = 16 << 20;
+
+    /** The highest sequence of a client. */
+    public static final long SEQUENCE_MAX = (1L << 62) - 1;
+
+    /** How many registered clients there may be. Each takes about 200 bytes of memory. */
+    public static final int CLIENTS_MAX = 100_000;
+
+    /** The highest id of a lease that clients use. */
+    public static final long LEASE_ID_MAX = (1L << 62) - 1;
+
+    /** How many leases there may be. Each takes about 100 bytes of memory. */
+    public static final int LEASES_MAX = 100_000;
+
+    /**
+     * How many keyspaces there may be. Each takes about 200 bytes of memory. Apply depends on it,
+     * so it must never change.
+     */
+    public static final int KEYSPACES_MAX = 10_000;
+
+    /**
+     * How many keys of a deleted keyspace one entry removes: few enough that writes continue
+     * meanwhile. Apply depends on it, so it must never change.
+     */
+    public static final int REMOVED_KEYS_MAX = 1_000;
+
+    /**
+     * How many due leases and attached keys one entry ends. That takes some tens of milliseconds.
+     * Apply depends on it, so it must never change.
+     */
+    public static final int DUE_KEYS_MAX = 2_000;
+
+    /** How many unanswered changes a client may have. Their outcomes are kept. */
+    public static final int UNANSWERED_MAX = 1_024;
+
+    /** The largest outcome that is kept, in its encoded form, in bytes. */
+    public static final int OUTCOME_BYTES_MAX = 64 << 10;
+
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+    /** The shortest time to live of a lease, and of a client. */
+    public static final long TTL_NANOS_MIN = NANOS_PER_SECOND;
+
+    /** The longest. */
+    public static final long TTL_NANOS_MAX = 30 * 24 * 3_600 * NANOS_PER_SECOND;
+
+    private Limits() {}
+
+    /**
+     * Why a node must not propose a command, in words for the caller; empty if the command is
+     * valid.
+     */
+    public static Optional<String> whyInvalid(Command command) {
+        return switch (command) {
+            case Command.Put put ->
+                    whyInvalid(put.key(), put.value()).or(() -> whyInvalidLife(put));
+            case Command.Delete delete -> whyInvalid(delete.keys());
+            case Command.Txn txn -> TxnLimits.whyInvalid(txn);
+            case Command.Fenced fenced ->
+                    whyInvalid(fenced.fence()).or(() -> whyInvalid(fenced.change()));
+            case Command.Once once -> whyInvalid(once);
+            case Command.RegisterClient register -> whyInvalidTtl(register.ttlNanos());
+            case Command.KeepClient keep -> whyInvalidClient(keep.client());
+            case Command.ForgetClient forget -> whyInvalidClient(forget.client());
+            case Command.GrantLease grant ->
+                    whyInvalidOwner(grant.lease()).or(() -> whyInvalidTtl(grant.ttlNanos()));
+            case Command.KeepLease keep -> whyInvalidLease(keep.lease());
+            case Command.LookAtLease look -> whyInvalidLease(look.lease());
+            case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
+            case Command.Compact compact -> whyInvalidRevision(compact.revision());
+            case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
+            case Command.CreateKeyspace create ->
+                    Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
+            case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
+            case Command.DeleteKeyspace delete ->
+                    delete.keyspace() == Keyspaces.DEFAULT
+                            ? Optional.of("the default keyspace cannot be deleted")
+                            : Optional.empty();
+            case Command.Clock _, Command.EndDue _ -> Optional.of("clients cannot set the time");
+            case Command.CompareDigests _ -> Optional.of("clients cannot report digests");
+            case Command.RaiseVersion _ ->
+                    Optional.of("clients cannot raise the cluster's version");
+        };
+    }
+
+    private static Optional<String> whyInvalid(Command.Once once) {
+        Optional<String> badClient = whyInvalidClient(once.client());
+        if (badClient.isPresent()) return badClient;
+        if (once.sequence() < 1 || once.sequence() > SEQUENCE_MAX) {
+            return Optional.of("a sequence is at least 1 and less than 2^62");
+        }
+        if (once.lowestUnanswered() < 1 || once.lowestUnanswered() > once.sequence()) {
+            return Optional.of(
+                    "the lowest unanswered sequence is between 1 and the write's own sequence");
+        }
+        return whyInvalid(CommandCodec.decodeWrite(once.change()));
+    }
+
+    private static Optional<String> whyInvalid(Fence fence) {
+        if (fence.createRevision() < 1) {
+            return Optional.of("a fence's revision is 1 to 2^63 - 1");
+        }
+        return whyInvalidKey(fence.key()).map(why -> "the fence: " + why);
+    }
+
+    private static Optional<String> whyInvalidClient(long client) {
+        return client < 1 ? Optional.of("a client's id is 1 to 2^63 - 1") : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalidLife(Command.Put put) {
+        if (put.ttlNanos() == 0) return whyInvalidOwner(put.lease());
+        if (put.lease() != 0) {
+            return Optional.of("a key has either a lease or a time to live, not both");
+        }
+        return whyInvalidTtl(put.ttlNanos());
+    }
+
+    /** Leases with higher ids belong to a single key each, and accept no other. */
+    private static Optional<String> whyInvalidOwner(long lease) {
+        return lease < 0 || lease > LEASE_ID_MAX
+                ? Optional.of("the id of a lease that clients use is less than 2^62")
+                : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalidLease(long lease) {
+        return lease < 0 || lease == Long.MAX_VALUE
+                ? Optional.of("a lease's id is less than 2^63 - 1")
+                : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalidTtl(long nanos) {
+        if (nanos < TTL_NANOS_MIN || nanos > TTL_NANOS_MAX) {
+            return Optional.of(
+                    "a time to live is "
+                            + TTL_NANOS_MIN / NANOS_PER_SECOND
+                            + " to "
+                            + TTL_NANOS_MAX / NANOS_PER_SECOND
+                            + " seconds");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> whyInvalidRevision(long revision) {
+        return revision < 1 ? Optional.of("a revision is 1 to 2^63 - 1") : Optional.empty();
+    }
+
+    /** Why these cannot be an operation's keys; empty if they can. */
+    static Optional<String> whyInvalid(Keys keys) {
+        return switch (keys) {
+            case Keys.One one -> whyInvalidKey(one.key());
+            case Keys.Range range ->
+                    whyInvalidBound(range.start()).or(() -> whyInvalidBound(range.endOrEmpty()));
+        };
+    }
+
+    /** Why a key must not be stored with this value; empty if it may be. */
+    public static Optional<String> whyInvalid(Bytes key, Bytes value) {
+        Optional<String> badKey = whyInvalidKey(key);
+        return badKey.isPresent() ? badKey : whyInvalidValue(value);
+    }
+
+    /** Why these bytes cannot be a value; empty if they can. */
+    static Optional<String> whyInvalidValue(Bytes value) {
+        if (value.size() > VALUE_BYTES_MAX) {
+            return Optional.of(
+                    "the value has "
+                            + value.size()
+                            + " bytes, and the limit is "
+                            + VALUE_BYTES_MAX);
+        }
+        return Optional.empty();
+    }
+
+    /** Why these bytes cannot be a key; empty if they can. */
+    public static Optional<String> whyInvalidKey(Bytes key) {
+        if (key.isEmpty()) return Optional.of("the key is empty");
+        return whyInvalidBound(key);
+    }
+
+    /**
+     * Why these bytes cannot be a bound of a range; empty if they can. An empty array means no
+     * bound.
+     */
+    public static Optional<String> whyInvalidBound(Bytes key) {
+        if (key.size() > KEY_BYTES_MAX) {
+            return Optional.of(
+                    "the key has " + key.size() + " bytes, and the limit is " + KEY_BYTES_MAX);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorate.core.command;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The result of an applied entry. It is the same on every replica. */
+public sealed interface Outcome {
+
+    /**
+     * The value is stored, at this revision.
+     *
+     * @param previous the version that it replaced, if the command asked for it and there was one
+     */
+    record Put(long revision, Optional<Version> previous) implements Outcome {
+
+        /** A put without a previous version. */
+        public Put(long revision) {
+            this(revision, Optional.empty());
+        }
+    }
+
+    /**
+     * A delete took effect.
+     *
+     * @param revision the delete's own revision; if it removed no key, the revision before it
+     * @param count the number of removed keys
+     * @param previous the removed keys with their versions, ascending, if the command asked for
+     *     them
+     */
+    record Deleted(long revision, long count, List<KeyVersion> previous) implements Outcome {
+
+        /** A delete without previous versions. */
+        public Deleted(long revision, long count) {
+            this(revision, count, List.of());
+        }
+    }
+
+    /**
+     * A transaction read.
+     *
+     * @param revision the one that the transaction found
+     * @param found the keys, ascending, up to the limit; none if only their count was wanted
+     * @param count how many keys, up to the limit
+     * @param more whether the limit left keys out
+     */
+    record Read(long revision, List<KeyVersion> found, long count, boolean more)
+            implements Outcome {}
+
+    /**
+     * A transaction was done.
+     *
+     * @param revision the transaction's own revision; if it changed nothing, the revision before it
+     * @param branch the list that was executed
+     * @param results one for each operation of that list
+     */
+    record Txn(long revision, Branch branch, List<Outcome> results) implements Outcome {}
+
+    /** The lists of a transaction. */
+    enum Branch {
+        /** All compares held. */
+        SUCCESS,
+        /** One did not. */
+        FAILURE
+    }
+
+    /** A client was registered under this id. */
+    record Registered(long client) implements Outcome {}
+
+    /**
+     * The current state of a lease.
+     *
+     * @param ttlNanos the lease's full time to live
+     * @param leftNanos the remaining time, in log time
+     */
+    record Leased(long lease, long ttlNanos, long leftNanos) implements Outcome {}
+
+    /**
+     * The history before a revision was compacted.
+     *
+     * @param floor the first revision that can be read
+     * @param revision the newest
+     */
+    record Compacted(long floor, long revision) implements Outcome {}
+
+    /**
+     * A keyspace was created, altered or deleted.
+     *
+     * @param revision the one that this made
+     * @param keyspace as this left it
+     */
+    record OfKeyspace(long revision, Keyspace keyspace) implements Outcome {}
+
+    /** The state machine refused the command, which changed nothing. */
+    record Refused(Objection objection) implements Outcome {}
+
+    /** The entry has no result. */
+    record Nothing() implements Outcome {}
+}

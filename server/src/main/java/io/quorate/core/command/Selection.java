@@ -1,0 +1,85 @@
+package io.quorate.core.command;
+
+import java.util.Comparator;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Selects and orders the keys of a range.
+ *
+ * @param filter selects keys by their revisions
+ * @param order the order of the keys
+ * @param limit the greatest number of keys; a sort need not keep more
+ * @param kept which parts of a key a sort keeps
+ * @param isWanted checked from time to time, so that a long search ends when no caller waits any
+ *     more
+ */
+public record Selection(
+        Filter filter, Order order, long limit, Kept kept, BooleanSupplier isWanted) {
+
+    /** Bounds on a key's revisions, all inclusive. */
+    public record Filter(
+            long minModRevision,
+            long maxModRevision,
+            long minCreateRevision,
+            long maxCreateRevision) {
+
+        /** Every key. */
+        public static final Filter ALL = new Filter(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
+
+        public boolean holds(Version version) {
+            return version.modRevision() >= minModRevision
+                    && version.modRevision() <= maxModRevision
+                    && version.createRevision() >= minCreateRevision
+                    && version.createRevision() <= maxCreateRevision;
+        }
+    }
+
+    /** The property by which keys are sorted. */
+    public enum SortBy {
+        KEY(Comparator.comparing(KeyVersion::key)),
+        VERSION(Comparator.comparingLong(found -> found.version().version())),
+        CREATE_REVISION(Comparator.comparingLong(found -> found.version().createRevision())),
+        MOD_REVISION(Comparator.comparingLong(found -> found.version().modRevision())),
+        VALUE(Comparator.comparing(found -> found.version().value()));
+
+        private final Comparator<KeyVersion> comparator;
+
+        SortBy(Comparator<KeyVersion> comparator) {
+            this.comparator = comparator;
+        }
+    }
+
+    /** The direction of the order. */
+    public enum Direction {
+        ASCENDING,
+        DESCENDING
+    }
+
+    /** An order of keys. Keys that are equal in it are in the order of their bytes. */
+    public record Order(SortBy by, Direction direction) {
+
+        /** The order of the store. */
+        public static final Order NATURAL = new Order(SortBy.KEY, Direction.ASCENDING);
+
+        public Comparator<KeyVersion> comparator() {
+            Comparator<KeyVersion> chosen =
+                    switch (direction) {
+                        case ASCENDING -> by.comparator;
+                        case DESCENDING -> by.comparator.reversed();
+                    };
+            return chosen.thenComparing(SortBy.KEY.comparator);
+        }
+
+        /** Whether all keys have to be read before the first is known. */
+        public boolean isSorted() {
+            return !equals(NATURAL);
+        }
+    }
+
+    /** Which parts of a key a sort keeps. */
+    public enum Kept {
+        WHOLE,
+        /** Everything except the value. */
+        WITHOUT_VALUE
+    }
+}

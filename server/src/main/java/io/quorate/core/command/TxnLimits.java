@@ -1,0 +1,114 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Limits on transactions, which are checked before the proposal. Beside sizes, there is one rule:
+ * no operation may put a key that another operation on the same path puts or deletes. Otherwise the
+ * order of operations would decide something that clients cannot see in the keys.
+ */
+final class TxnLimits {
+
+    private int total;
+
+    private TxnLimits() {}
+
+    /** Why a transaction must not be proposed, in words for the caller; empty if it may be. */
+    static Optional<String> whyInvalid(Command.Txn txn) {
+        Optional<String> objection = new TxnLimits().whyInvalid(txn, 1);
+        if (objection.isPresent()) return objection;
+        Optional<Bytes> twice = new ChangedKeys().twice(txn);
+        if (twice.isPresent()) {
+            return Optional.of("the transaction changes a key twice: " + words(twice.get()));
+        }
+        int bytes = CommandCodec.encode(txn).size();
+        if (bytes > Limits.CHANGE_BYTES_MAX) {
+            return Optional.of(
+                    "the transaction has "
+                            + bytes
+                            + " bytes, and the limit is "
+                            + Limits.CHANGE_BYTES_MAX);
+        }
+        return Optional.empty();
+    }
+
+    /** A key as somebody has typed it if it is plain, or else in hexadecimal. */
+    private static String words(Bytes key) {
+        String text = new String(key.toArray(), StandardCharsets.US_ASCII);
+        return text.matches("[!-&(-~]{1,64}") ? "'" + text + "'" : key.toString();
+    }
+
+    private Optional<String> whyInvalid(Command.Txn txn, int depth) {
+        if (depth > Limits.TXN_DEPTH_MAX) {
+            return Optional.of(
+                    "transactions are nested more than " + Limits.TXN_DEPTH_MAX + " deep");
+        }
+        Optional<String> objection =
+                tooLong("conditions", txn.compares())
+                        .or(() -> tooLong("operations", txn.success()))
+                        .or(() -> tooLong("operations", txn.failure()));
+        if (objection.isPresent()) return objection;
+        for (Compare compare : txn.compares()) {
+            objection = whyInvalid(compare);
+            if (objection.isPresent()) return objection;
+        }
+        return whyInvalid(txn.success(), depth).or(() -> whyInvalid(txn.failure(), depth));
+    }
+
+    private Optional<String> tooLong(String what, List<?> list) {
+        if (list.size() > Limits.TXN_LIST_MAX) {
+            return Optional.of(
+                    "a list has "
+                            + list.size()
+                            + " "
+                            + what
+                            + ", and the limit is "
+                            + Limits.TXN_LIST_MAX);
+        }
+        total += list.size();
+        return total > Limits.TXN_TOTAL_MAX
+                ? Optional.of(
+                        "the transaction has more than "
+                                + Limits.TXN_TOTAL_MAX
+                                + " conditions and operations in all")
+                : Optional.empty();
+    }
+
+    private static Optional<String> whyInvalid(Compare compare) {
+        return Limits.whyInvalid(compare.keys())
+                .or(
+                        () ->
+                                switch (compare.test()) {
+                                    case Compare.Test.Value value ->
+                                            Limits.whyInvalidValue(value.operand());
+                                    case Compare.Test.Number number ->
+                                            number.operand() < 0
+                                                    ? Optional.of(
+                                                            "a condition compares with a number"
+                                                                    + " over 2^63")
+                                                    : Optional.empty();
+                                });
+    }
+
+    private Optional<String> whyInvalid(List<Operation> operations, int depth) {
+        for (Operation operation : operations) {
+            Optional<String> objection =
+                    switch (operation) {
+                        case Command.Txn nested -> whyInvalid(nested, depth + 1);
+                        case Command command -> Limits.whyInvalid(command);
+                        case Query query -> whyInvalid(query);
+                    };
+            if (objection.isPresent()) return objection;
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> whyInvalid(Query query) {
+        if (query.limit() < 1) return Optional.of("the limit of a read is less than 1");
+        return Limits.whyInvalid(query.keys());
+    }
+}

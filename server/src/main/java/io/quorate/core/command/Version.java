@@ -1,0 +1,27 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+
+/**
+ * One version of a key.
+ *
+ * @param value what was stored
+ * @param modRevision the revision that stored it
+ * @param createRevision the revision at which the key was last created
+ * @param version how many times the key was written since it was created; the first put makes it 1
+ * @param lease the lease it is attached to; 0 for none
+ */
+public record Version(
+        Bytes value, long modRevision, long createRevision, long version, long lease) {
+
+    /** The same with an empty value. */
+    public Version withoutValue() {
+        return new Version(Bytes.EMPTY, modRevision, createRevision, version, lease);
+    }
+
+    /** The same version with arrays of its own. */
+    public Version copied() {
+        var own = Bytes.wrap(value.toArray());
+        return new Version(own, modRevision, createRevision, version, lease);
+    }
+}

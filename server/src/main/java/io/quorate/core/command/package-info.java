@@ -1,0 +1,8 @@
+/**
+ * What the state machine can be asked and what it answers: commands, outcomes, their limits, and
+ * their encoded forms. It must not know how a command is applied. Of {@code core.store} it uses
+ * only the encoding of numbers and bytes.
+ *
+ * <p>Start reading at {@link io.quorate.core.command.Command}.
+ */
+package io.quorate.core.command;

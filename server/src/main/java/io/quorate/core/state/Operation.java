@@ -1,4 +1,0 @@
-package io.quorate.core.state;
-
-/** An operation in a transaction: a change or a read. */
-public sealed interface Operation permits Command.Change, Query {}

@@ -1,9 +1,0 @@
-package io.quorate.core.state;
-
-/** Whether a change returns the version that it replaced. */
-public enum Previous {
-    /** It does not return the version. */
-    LEFT_OUT,
-    /** It returns the version. */
-    WANTED
-}

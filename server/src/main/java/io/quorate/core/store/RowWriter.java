@@ -1,0 +1,51 @@
+package io.quorate.core.store;
+
+import io.quorate.core.Bytes;
+
+import java.util.Arrays;
+
+/** Writes an encoded row or command from front to back; {@link RowReader} reads it. */
+public final class RowWriter {
+
+    private byte[] to;
+    private int at;
+
+    public RowWriter(int expectedBytes) {
+        this.to = new byte[expectedBytes];
+    }
+
+    public RowWriter unsignedByte(int value) {
+        reserve(1);
+        to[at++] = (byte) value;
+        return this;
+    }
+
+    /** A number of {@link Varints}, which is not negative. */
+    public RowWriter varint(long number) {
+        reserve(Varints.BYTES_MAX);
+        at = Varints.write(to, at, number);
+        return this;
+    }
+
+    /** Bytes with their length before them. */
+    public RowWriter sized(Bytes bytes) {
+        return varint(bytes.size()).raw(bytes);
+    }
+
+    /** Bytes alone. */
+    public RowWriter raw(Bytes bytes) {
+        reserve(bytes.size());
+        System.arraycopy(bytes.array(), bytes.arrayOffset(), to, at, bytes.size());
+        at += bytes.size();
+        return this;
+    }
+
+    /** What was written. */
+    public Bytes done() {
+        return Bytes.wrap(to, 0, at);
+    }
+
+    private void reserve(int bytes) {
+        if (to.length - at < bytes) to = Arrays.copyOf(to, Math.max(at + bytes, 2 * to.length));
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.core.store;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+
+/**
+ * The port to the database below the state machine: four families of rows in unsigned byte order.
+ *
+ * <p>A batch is atomic. It is in memory at once, and on the disk after a flush. After a crash the
+ * store holds the state after some batch, the same one for all families, and at least as new as the
+ * last flush that returned. The journal has the rest.
+ *
+ * <p>One thread uses batches and gets. Other threads may use views, {@link #flush} and {@link
+ * #close} at the same time. After {@link #close} every call throws an {@link
+ * IllegalStateException}.
+ */
+public interface Store extends AutoCloseable {
+
+    /** The current value of a row. */
+    Optional<Bytes> get(Family family, Bytes key);
+
+    /** An empty batch for this store. It can be filled, written and cleared again and again. */
+    StoreBatch batch();
+
+    /**
+     * Writes a whole batch without waiting.
+     *
+     * @return false if the store would have to wait for flushes and compactions, or for disk space;
+     *     it has then changed nothing, and the caller may try the same batch again later
+     */
+    boolean write(StoreBatch batch);
+
+    /** A view of the current rows, which later writes do not change. */
+    StoreView view();
+
+    /**
+     * Makes everything written so far durable, in all families at once. Waits for the disk.
+     *
+     * @return false if the disk has no space for it; what was durable stays durable, and a later
+     *     flush may succeed
+     */
+    boolean flush();
+
+    /** The value that the row would have after a crash now. May read the disk. */
+    Optional<Bytes> durable(Family family, Bytes key);
+
+    /** About how many bytes the rows take on the disk. */
+    long bytes();
+
+    /**
+     * Frees everything, without a flush. Open views become invalid, and their users get an {@link
+     * IllegalStateException}.
+     */
+    @Override
+    void close();
+}

@@ -1,0 +1,30 @@
+package io.quorate.core.store;
+
+import io.quorate.core.Bytes;
+
+/**
+ * Changes that a store makes all at once or not at all. If a row is changed twice, the later change
+ * wins. Calls copy the given bytes before they return.
+ */
+public interface StoreBatch {
+
+    /** Sets a row. */
+    default void put(Family family, Bytes key, Bytes value) {
+        put(family, key, value, Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    /** Sets a row to a value in several parts, so that the caller need not join them. */
+    void put(Family family, Bytes key, Bytes first, Bytes second, Bytes third);
+
+    /** Removes a row if it is there. */
+    void delete(Family family, Bytes key);
+
+    /**
+     * Removes the rows of a family between two keys, of which the second is exclusive. This costs
+     * as much as the removal of a single row.
+     */
+    void deleteRange(Family family, Bytes from, Bytes to);
+
+    /** Drops all changes. */
+    void clear();
+}

@@ -1,0 +1,39 @@
+package io.quorate.core.store;
+
+import io.quorate.core.Bytes;
+
+/** A position in a family's ascending rows, or after the last of them. For one thread at a time. */
+public interface StoreCursor extends AutoCloseable {
+
+    /**
+     * Passing this many removed rows costs about as much as starting the scan again behind them.
+     */
+    int PASSES_PER_SEEK = 64;
+
+    /** Whether the cursor is at a row. */
+    boolean isValid();
+
+    /** The row's key. Only on a row. */
+    Bytes key();
+
+    /** The row's value. Only on a row. */
+    Bytes value();
+
+    /** Goes to the next row. Only on a row. */
+    void next();
+
+    /** Goes to the first row at or after a key that is not before the cursor's first bound. */
+    void seek(Bytes key);
+
+    /**
+     * About how many removed or replaced rows the cursor has passed since its creation. They
+     * determine how long the search for the next row takes. Only the thread that created the cursor
+     * may ask. A store that cannot tell returns 0.
+     */
+    default long passed() {
+        return 0;
+    }
+
+    @Override
+    void close();
+}

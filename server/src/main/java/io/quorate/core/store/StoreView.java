@@ -1,0 +1,24 @@
+package io.quorate.core.store;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+
+/**
+ * A store as it was at one moment. One thread at a time may use it, and any thread may. Until it is
+ * closed, the store cannot reclaim the rows that it shows.
+ */
+public interface StoreView extends AutoCloseable {
+
+    /** The row's value at that moment. */
+    Optional<Bytes> get(Family family, Bytes key);
+
+    /**
+     * The rows of a family between two keys, of which the second is exclusive. The cursor begins at
+     * the first row. Close it before the view.
+     */
+    StoreCursor cursor(Family family, Bytes from, Bytes to);
+
+    @Override
+    void close();
+}
