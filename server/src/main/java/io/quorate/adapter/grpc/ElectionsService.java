@@ -110,7 +110,7 @@ final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     static LeaderResponse response(ResponseHeader header, Optional<KeyVersion> first) {
         var response = LeaderResponse.newBuilder().setHeader(header);
-        first.map(place -> KvService.keyValue(KvService.uncopied(place.key()), place.version()))
+        first.map(place -> WireKeys.keyValue(Payloads.toWire(place.key()), place.version()))
                 .ifPresent(response::setLeader);
         return response.build();
     }

@@ -38,12 +38,6 @@ public final class GrpcServers {
      */
     private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
 
-    /**
-     * A member opens its stream at once and keeps it open. A connection without one is closed after
-     * this time, because it takes the place of a member.
-     */
-    static final long PEER_IDLE_SECONDS_MAX = 10;
-
     private static final int METADATA_BYTES_MAX = 8 << 10;
 
     /**
@@ -187,7 +181,7 @@ public final class GrpcServers {
         }
         NettyServerBuilder ofPeers =
                 builder(peerListen, peerConnections, KeepAlive.USUAL)
-                        .maxConnectionIdle(PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
                         .addService(new PeerService(links, arrivals));

@@ -26,6 +26,12 @@ record KeepAlive(Duration silence, Duration answer, Duration between) {
     static final KeepAlive OF_CLIENTS =
             new KeepAlive(USUAL.silence, Duration.ofDays(1), USUAL.between);
 
+    /**
+     * A member opens its stream at once and keeps it open. A connection without one is closed after
+     * this time, because it takes the place of a member.
+     */
+    static final long PEER_IDLE_SECONDS_MAX = 10;
+
     NettyServerBuilder on(NettyServerBuilder server) {
         return server.keepAliveTime(silence.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(answer.toNanos(), TimeUnit.NANOSECONDS)

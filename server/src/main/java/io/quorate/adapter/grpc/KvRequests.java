@@ -2,14 +2,12 @@ package io.quorate.adapter.grpc;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Fence;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Standing;
@@ -20,38 +18,17 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RequestContext;
-import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * Translates requests to commands and reads, and outcomes to answers, for single calls and for
  * pipelines. Each method throws the status of an invalid request.
  */
 final class KvRequests {
-
-    /**
-     * A write.
-     *
-     * @param command the valid command, with the client's sequence number if the request has one
-     * @param response makes the answer when the command is done
-     * @param receipt makes the header for an error that says that the write was done before
-     */
-    record Write<T>(
-            Command command,
-            BiFunction<Outcome, Standing, T> response,
-            Function<Standing, ResponseHeader> receipt) {
-
-        /** Translates an objection to the status for the caller. */
-        StatusRuntimeException refusal(Objection objection, Standing standing, CallListener calls) {
-            StatusRuntimeException status = Objections.status(objection, calls);
-            return Failures.withReceipt(status, () -> receipt.apply(standing));
-        }
-    }
 
     /** A read of one key. */
     record Get(GetRequest request, Bytes key, ReadLevel level) {
@@ -65,7 +42,7 @@ final class KvRequests {
         GetResponse read(KeyValueMachine state, int keyspace, Standing standing, Headers headers) {
             var response = GetResponse.newBuilder().setHeader(level.header(headers, standing));
             state.get(keyspace, key)
-                    .ifPresent(live -> response.setKv(KvService.keyValue(request.getKey(), live)));
+                    .ifPresent(live -> response.setKv(WireKeys.keyValue(request.getKey(), live)));
             return response.build();
         }
     }

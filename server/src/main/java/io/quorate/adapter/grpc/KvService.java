@@ -1,17 +1,11 @@
 package io.quorate.adapter.grpc;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
-
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.core.Bytes;
-import io.quorate.core.command.Version;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
-import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
@@ -111,28 +105,5 @@ final class KvService extends KvGrpc.KvImplBase {
     @Override
     public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
         return pipelines.open((ServerCallStreamObserver<PipelineResponse>) responses);
-    }
-
-    /** The wire form of a live key. The value is not copied. */
-    static KeyValue keyValue(ByteString key, Version version) {
-        return described(key, version).setValue(uncopied(version.value())).build();
-    }
-
-    /** The wire form of a live key without its value. */
-    static KeyValue keyAlone(ByteString key, Version version) {
-        return described(key, version).build();
-    }
-
-    private static KeyValue.Builder described(ByteString key, Version version) {
-        return KeyValue.newBuilder()
-                .setKey(key)
-                .setCreateRevision(version.createRevision())
-                .setModRevision(version.modRevision())
-                .setVersion(version.version())
-                .setLease(version.lease());
-    }
-
-    static ByteString uncopied(Bytes bytes) {
-        return UnsafeByteOperations.unsafeWrap(bytes.array(), bytes.arrayOffset(), bytes.size());
     }
 }

@@ -23,7 +23,7 @@ final class LeaderLine {
      * Shorter than the time after which the leader ends an idle connection: if the leader did that
      * just when a call leaves, nobody would know whether the call arrived.
      */
-    private static final long IDLE_SECONDS_MAX = GrpcServers.PEER_IDLE_SECONDS_MAX / 2;
+    private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
     /**
      * Some calls wait at the leader for long, such as those for a lock. If the leader has been

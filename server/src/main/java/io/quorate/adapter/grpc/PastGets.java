@@ -45,7 +45,7 @@ final class PastGets {
         var response = GetResponse.newBuilder().setHeader(header);
         try {
             view.getAt(keyspace, get.key(), header.getRevision())
-                    .map(version -> KvService.keyValue(get.request().getKey(), version))
+                    .map(version -> WireKeys.keyValue(get.request().getKey(), version))
                     .ifPresent(response::setKv);
             then.accept(response.build());
         } catch (IllegalStateException storeIsClosed) {

@@ -14,14 +14,14 @@ import java.util.function.BiFunction;
 /** A put, a delete or a transaction of a stream. */
 final class PipelineWrite extends PipelineStep implements WriteAnswer {
 
-    private final KvRequests.Write<?> write;
+    private final Write<?> write;
     private final BiFunction<Outcome, Standing, PipelineResult> response;
 
     PipelineWrite(
             PipelineStream stream,
             int requestBytes,
             Answer answer,
-            KvRequests.Write<?> write,
+            Write<?> write,
             BiFunction<Outcome, Standing, PipelineResult> response) {
         super(stream, requestBytes, Effect.WRITES, answer);
         this.write = write;

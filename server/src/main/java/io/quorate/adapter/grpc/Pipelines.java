@@ -191,7 +191,7 @@ final class Pipelines {
             PipelineStream stream,
             int bytes,
             PipelineStep.Answer size,
-            KvRequests.Write<T> write,
+            Write<T> write,
             BiFunction<PipelineResult.Builder, T, PipelineResult.Builder> result) {
         BiFunction<Outcome, Standing, PipelineResult> answered =
                 (outcome, standing) ->

@@ -77,7 +77,7 @@ final class Queueing<T> implements NextChange.Waiter {
         Fence place(long created) {
             return Fence.newBuilder()
                     .setKeyspace(keyspace)
-                    .setKey(KvService.uncopied(key()))
+                    .setKey(Payloads.toWire(key()))
                     .setCreateRevision(created)
                     .build();
         }

@@ -206,10 +206,10 @@ final class RangePages {
     }
 
     private KeyValue shown(KeyVersion live) {
-        var key = KvService.uncopied(live.key());
+        var key = Payloads.toWire(live.key());
         return content == RangeContent.RANGE_CONTENT_KEYS
-                ? KvService.keyAlone(key, live.version())
-                : KvService.keyValue(key, live.version());
+                ? WireKeys.keyAlone(key, live.version())
+                : WireKeys.keyValue(key, live.version());
     }
 
     private void over(Source from) {

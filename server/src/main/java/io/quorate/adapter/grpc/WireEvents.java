@@ -41,13 +41,13 @@ final class WireEvents {
     }
 
     private static Event make(KeyEvent event) {
-        var key = KvService.uncopied(event.key());
+        var key = Payloads.toWire(event.key());
         var onWire = Event.newBuilder();
-        event.previous().ifPresent(ended -> onWire.setPrevious(KvService.keyValue(key, ended)));
+        event.previous().ifPresent(ended -> onWire.setPrevious(WireKeys.keyValue(key, ended)));
         Optional<Version> version = event.version();
         if (version.isPresent()) {
             return onWire.setType(Event.Type.PUT)
-                    .setKv(KvService.keyValue(key, version.get()))
+                    .setKv(WireKeys.keyValue(key, version.get()))
                     .build();
         }
         return onWire.setType(Event.Type.DELETE)

@@ -33,7 +33,7 @@ final class WriteResponses {
         var response =
                 PutResponse.newBuilder()
                         .setHeader(headers.ofWrite(standing, put.revision(), session));
-        put.previous().ifPresent(version -> response.setPrevious(KvService.keyValue(key, version)));
+        put.previous().ifPresent(version -> response.setPrevious(WireKeys.keyValue(key, version)));
         return response.build();
     }
 
@@ -76,7 +76,7 @@ final class WriteResponses {
                     put.previous()
                             .ifPresent(
                                     version ->
-                                            previous.setPrevious(KvService.keyValue(key, version)));
+                                            previous.setPrevious(WireKeys.keyValue(key, version)));
                     each.setPut(previous);
                 }
                 case Outcome.Deleted deleted ->
@@ -106,7 +106,7 @@ final class WriteResponses {
 
     private static List<KeyValue> keyValues(List<KeyVersion> found) {
         return found.stream()
-                .map(one -> KvService.keyValue(KvService.uncopied(one.key()), one.version()))
+                .map(one -> WireKeys.keyValue(Payloads.toWire(one.key()), one.version()))
                 .toList();
     }
 

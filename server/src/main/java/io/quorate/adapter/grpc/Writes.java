@@ -29,7 +29,7 @@ final class Writes {
     }
 
     /** Does a write and answers the call. */
-    <T> void write(KvRequests.Write<T> write, StreamObserver<T> responses) {
+    <T> void write(Write<T> write, StreamObserver<T> responses) {
         post(
                 write.command(),
                 responses,

@@ -10,7 +10,6 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -22,14 +21,12 @@ import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
 import io.quorate.v1.KeepLeaseRequest;
-import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.OperationOutcome;
-import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.ResponseHeader;
 
@@ -40,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -182,38 +178,6 @@ final class BoundingTest {
     private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Metadata headers) {
         call.close(Status.FAILED_PRECONDITION, headers);
         return new ServerCall.Listener<>() {};
-    }
-
-    static final class ClosedOnce extends ServerCall<PutRequest, PutResponse> {
-
-        final List<Status.Code> ends = new ArrayList<>();
-        int sent;
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            ends.add(status.getCode());
-        }
-
-        @Override
-        public MethodDescriptor<PutRequest, PutResponse> getMethodDescriptor() {
-            return KvGrpc.getPutMethod();
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public void request(int messages) {}
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(PutResponse answer) {
-            sent++;
-        }
     }
 
     private StreamObserver<KeepLeaseRequest> open() {

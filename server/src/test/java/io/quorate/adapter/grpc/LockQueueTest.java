@@ -166,7 +166,7 @@ class LockQueueTest {
 
     private static Fence place(long lease, long created) {
         return Fence.newBuilder()
-                .setKey(KvService.uncopied(QUEUE.key(lease)))
+                .setKey(Payloads.toWire(QUEUE.key(lease)))
                 .setCreateRevision(created)
                 .build();
     }

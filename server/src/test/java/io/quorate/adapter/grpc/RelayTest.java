@@ -54,8 +54,7 @@ final class RelayTest {
         var failures = new Failures(new PeerDirectory());
         loop.run(
                 () -> {
-                    var relay =
-                            new Relay<>(loop.loop, new BoundingTest.ClosedOnce(), way, failures, 1);
+                    var relay = new Relay<>(loop.loop, new ClosedOnce(), way, failures, 1);
                     toLeader.clear();
                     relay.onMessage(PutRequest.getDefaultInstance());
                     then.accept(relay);

@@ -8,7 +8,6 @@ import io.quorate.core.command.Objection;
 import io.quorate.replica.Failure;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
-import io.quorate.v1.PipelineFailure;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,9 +42,9 @@ final class TakenPlaceTest {
     void aPlaceThatStaysIsNotCalledNotDone() {
         var failures = new Failures(new PeerDirectory());
         place.onError(failures.of(new Failure.NotLeader(Optional.empty())));
-        PipelineFailure failure = PipelineFailures.of((StatusRuntimeException) told.getFirst());
-        assertEquals(ErrorReason.NO_LEADER, failure.getDetail().getReason());
-        assertEquals(OperationOutcome.UNKNOWN, failure.getDetail().getOutcome());
+        var failure = Failures.rpc((StatusRuntimeException) told.getFirst());
+        assertEquals(ErrorReason.NO_LEADER, Failures.detail(failure).getReason());
+        assertEquals(OperationOutcome.UNKNOWN, Failures.detail(failure).getOutcome());
         assertEquals(
                 "this member knows no leader; its place in the queue stays as long as its lease",
                 failure.getMessage());
@@ -54,7 +53,7 @@ final class TakenPlaceTest {
     @Test
     void aPlaceThatIsGoneIsLost() {
         place.onError(Objections.status(new Objection.StaleFence(7, 0)));
-        PipelineFailure failure = PipelineFailures.of((StatusRuntimeException) told.getFirst());
-        assertEquals(OperationOutcome.NOT_DONE, failure.getDetail().getOutcome());
+        var failure = Failures.rpc((StatusRuntimeException) told.getFirst());
+        assertEquals(OperationOutcome.NOT_DONE, Failures.detail(failure).getOutcome());
     }
 }
