@@ -1,10 +1,10 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.OwnClient;
-import io.quorate.adapter.grpc.OwnClient.Member;
-import io.quorate.adapter.grpc.OwnClient.Peer;
-import io.quorate.adapter.grpc.OwnKeys;
-import io.quorate.adapter.grpc.OwnWrites;
+import io.quorate.adapter.grpc.asking.OwnClient;
+import io.quorate.adapter.grpc.asking.OwnClient.Member;
+import io.quorate.adapter.grpc.asking.OwnClient.Peer;
+import io.quorate.adapter.grpc.asking.OwnKeys;
+import io.quorate.adapter.grpc.asking.OwnWrites;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.metrics.Load;

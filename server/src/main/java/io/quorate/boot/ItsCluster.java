@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.ClusterIds;
+import io.quorate.adapter.grpc.asking.ClusterIds;
 import io.quorate.core.Bytes;
 
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.OwnKeys;
-import io.quorate.adapter.grpc.OwnKeys.AllKeyspaces;
-import io.quorate.adapter.grpc.OwnKeys.Found;
-import io.quorate.adapter.grpc.OwnKeys.Key;
-import io.quorate.adapter.grpc.OwnKeys.Keyspace;
+import io.quorate.adapter.grpc.asking.OwnKeys;
+import io.quorate.adapter.grpc.asking.OwnKeys.AllKeyspaces;
+import io.quorate.adapter.grpc.asking.OwnKeys.Found;
+import io.quorate.adapter.grpc.asking.OwnKeys.Key;
+import io.quorate.adapter.grpc.asking.OwnKeys.Keyspace;
 import io.quorate.adapter.http.Console.Freshness;
 import io.quorate.adapter.http.Console.Question;
 import io.quorate.adapter.http.JsonText;

@@ -1,8 +1,8 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.CallFigures;
-import io.quorate.adapter.grpc.CallListener;
-import io.quorate.adapter.grpc.PeerListener;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.memory.CallFigures;
+import io.quorate.adapter.grpc.peer.PeerListener;
 import io.quorate.adapter.metrics.CallsReading;
 import io.quorate.adapter.metrics.DiskReading;
 import io.quorate.adapter.metrics.NodeMetrics;

@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.PeerCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Recovered;

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 
+import io.quorate.adapter.grpc.peer.offender.SeesTheServers;
 import io.quorate.adapter.offender.NamesRaft;
 import io.quorate.adapter.offender.SeesAnotherAdapter;
 import io.quorate.adapter.offender.SeesBoot;
@@ -37,6 +38,24 @@ final class Laws {
     private static final String RAFT = "io.quorate.core.raft..";
     private static final String[] WIRE = {
         "io.quorate.v1..", "io.quorate.peer..", "com.google.protobuf..", "io.grpc.."
+    };
+
+    /** The packages of adapter.grpc, lowest first. The last is that package itself. */
+    private static final String[] GRPC = {
+        ".transport..",
+        ".asking..",
+        ".peer..",
+        ".raft..",
+        ".snapshot..",
+        ".digest..",
+        ".call..",
+        ".memory..",
+        ".relay..",
+        ".access..",
+        ".kv..",
+        ".lock..",
+        ".watch..",
+        ""
     };
 
     private Laws() {}
@@ -114,6 +133,10 @@ final class Laws {
                                 .dependOnClassesThat()
                                 .resideInAnyPackage(WIRE),
                         SeesTheWire.class),
+                Law.of(
+                        "the packages of adapter.grpc each know only those before",
+                        inOrder("io.quorate.adapter.grpc", GRPC),
+                        SeesTheServers.class),
                 Law.of(
                         "only core.raft, its translation and boot name core.raft",
                         noClasses()

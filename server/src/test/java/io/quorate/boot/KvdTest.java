@@ -80,7 +80,8 @@ class KvdTest {
         String alone = "--moved-to n1=127.0.0.1:7211";
         assertEquals(clusterId("--id n1"), clusterId(alone));
         assertEquals("127.0.0.1:7211", run(alone).advertisePeer().toString());
-long before = clusterId("--peer-listen 127.0.0.1:7209"); assertEquals(before,                clusterId(alone + " --id n1 --initial-cluster n1=127.0.0.1:7209"));
+        long before = clusterId("--peer-listen 127.0.0.1:7209");
+        assertEquals(before, clusterId(alone + " --id n1 --initial-cluster n1=127.0.0.1:7209"));
         String joined = "--id n4 --join 10.0.0.1:7101 --moved-to n4=127.0.0.1:7211";
         assertEquals("127.0.0.1:7211", run(joined).addresses().peerListen().toString());
     }

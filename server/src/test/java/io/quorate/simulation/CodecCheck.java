@@ -1,8 +1,8 @@
 package io.quorate.simulation;
 
-import io.quorate.adapter.grpc.MalformedMessage;
-import io.quorate.adapter.grpc.PeerCodec;
 import io.quorate.adapter.grpc.digest.DigestCodec;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.core.InvariantViolation;

@@ -2,6 +2,10 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.state.KeyValueMachine;

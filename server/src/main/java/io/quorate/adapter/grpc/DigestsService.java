@@ -1,6 +1,9 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.command.DigestReport;
 import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.command.DigestVerdict;

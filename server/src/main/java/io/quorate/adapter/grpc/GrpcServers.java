@@ -8,6 +8,37 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.CallTracing;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.MeantForHere;
+import io.quorate.adapter.grpc.kv.KvService;
+import io.quorate.adapter.grpc.kv.PastGets;
+import io.quorate.adapter.grpc.kv.Pipelines;
+import io.quorate.adapter.grpc.kv.RangeReads;
+import io.quorate.adapter.grpc.lock.ElectionsService;
+import io.quorate.adapter.grpc.lock.Locking;
+import io.quorate.adapter.grpc.lock.LocksService;
+import io.quorate.adapter.grpc.memory.Bounding;
+import io.quorate.adapter.grpc.memory.CallFigures;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.memory.UnreadAnswers;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.peer.PeerService;
+import io.quorate.adapter.grpc.relay.HandingOn;
+import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.transport.Connections;
+import io.quorate.adapter.grpc.transport.Gathering;
+import io.quorate.adapter.grpc.transport.KeepAlive;
+import io.quorate.adapter.grpc.transport.ReadsInTurn;
+import io.quorate.adapter.grpc.transport.Silence;
+import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.watch.WatchService;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.Members;
@@ -133,8 +164,7 @@ public final class GrpcServers {
                         failures,
                         watches,
                         System::nanoTime);
-        pipelines =
-                new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
+        pipelines = new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
         var tracing = new CallTracing(calls);
         line = new LeaderLine(loop, links::otherLeader, memory.buffers());
         handingOn = new HandingOn(loop, line, failures, links.self().clusterId());

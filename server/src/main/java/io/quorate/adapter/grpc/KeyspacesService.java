@@ -1,6 +1,15 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;

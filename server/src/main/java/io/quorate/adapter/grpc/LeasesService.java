@@ -2,6 +2,10 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;

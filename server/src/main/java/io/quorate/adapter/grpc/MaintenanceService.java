@@ -2,6 +2,10 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;

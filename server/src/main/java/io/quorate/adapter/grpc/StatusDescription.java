@@ -2,6 +2,9 @@ package io.quorate.adapter.grpc;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;

@@ -1,9 +1,9 @@
 /**
- * gRPC: the client services, the peer service and the links to peers. The only place that sees
- * generated protobuf; each sub-package translates one engine's messages. Handlers run on the node's
- * event loop and must not block; long reads go to a small pool. It must not know other adapters.
+ * gRPC, and the only place that sees generated protobuf. This package has the listeners for clients
+ * and peers, and the small services. Its sub-packages have the rest, and do not import it. Handlers
+ * run on the node's event loop and must not block; long reads go to a small pool. It must not know
+ * other adapters.
  *
- * <p>Start at {@link io.quorate.adapter.grpc.GrpcServers}, the listeners for clients and peers;
- * {@link io.quorate.adapter.grpc.GrpcPeers} holds the links to peers.
+ * <p>Start reading at {@link io.quorate.adapter.grpc.GrpcServers}.
  */
 package io.quorate.adapter.grpc;

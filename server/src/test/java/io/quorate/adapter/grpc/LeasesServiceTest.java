@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.ServedState;
+import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.command.Command;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeaseResponse;

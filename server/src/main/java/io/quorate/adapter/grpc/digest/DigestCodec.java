@@ -1,8 +1,8 @@
 package io.quorate.adapter.grpc.digest;
 
-import io.quorate.adapter.grpc.MalformedMessage;
-import io.quorate.adapter.grpc.Payloads;
-import io.quorate.adapter.grpc.PeerCodec;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Said;

@@ -2,9 +2,9 @@ package io.quorate.adapter.grpc.snapshot;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.MalformedMessage;
-import io.quorate.adapter.grpc.Payloads;
-import io.quorate.adapter.grpc.PeerCodec;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;

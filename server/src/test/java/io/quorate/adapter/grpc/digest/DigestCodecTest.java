@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.MalformedMessage;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Said;

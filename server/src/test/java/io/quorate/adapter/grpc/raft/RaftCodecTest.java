@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.quorate.adapter.grpc.MalformedMessage;
-import io.quorate.adapter.grpc.Payloads;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;

@@ -1,0 +1,208 @@
+package io.quorate.adapter.grpc.access;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.KeyspaceFailures;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Failure;
+import io.quorate.replica.ReadAnswer;
+import io.quorate.replica.Standing;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+
+/**
+ * Finds keyspaces by name in the state that this node has applied. If the node does not know a
+ * name, it may only be behind. So the name is unknown only when a linearizable read has not found
+ * it either. On the loop.
+ */
+public final class KeyspaceNames {
+
+    /** The number of no keyspace. The state machine refuses every command for it. */
+    private static final int NONE = 0;
+
+    /** Reads in a keyspace. */
+    public interface InKeyspace {
+        /** Called when the state is as current as requested, and the keyspace exists in it. */
+        void serve(KeyValueMachine state, Standing standing, int keyspace);
+    }
+
+    private enum Attempt {
+        FIRST,
+        ONCE_CONFIRMED
+    }
+
+    private final Consumer<Arrival> arrivals;
+    private final Failures failures;
+    private final Function<String, Optional<Keyspace>> applied;
+
+    /**
+     * @param arrivals takes the requests to the replica
+     * @param applied finds a keyspace in the applied state
+     */
+    public KeyspaceNames(
+            Consumer<Arrival> arrivals,
+            Failures failures,
+            Function<String, Optional<Keyspace>> applied) {
+        this.arrivals = arrivals;
+        this.failures = failures;
+        this.applied = applied;
+    }
+
+    private static boolean isDefault(String name) {
+        return name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
+    }
+
+    /** The live keyspace with this name in the applied state. */
+    public Optional<Integer> find(String name) {
+        if (isDefault(name)) return Optional.of(Keyspaces.DEFAULT);
+        return applied.apply(name).map(Keyspace::id);
+    }
+
+    /**
+     * The keyspace of a fence. If there is none with this name, a number with which no lock is
+     * held.
+     */
+    public int ofFence(String name) {
+        return find(name).orElse(NONE);
+    }
+
+    /** Whether this node knows the keyspaces of a write and of its fence. */
+    boolean knows(RequestContext write) {
+        return find(write.getKeyspace()).isPresent()
+                && (!write.hasFence() || find(write.getFence().getKeyspace()).isPresent());
+    }
+
+    /** The keyspace of a write, if this node knows it. */
+    public Optional<Integer> ofWrite(RequestContext write) {
+        return knows(write) ? find(write.getKeyspace()) : Optional.empty();
+    }
+
+    /**
+     * Finds the keyspace of a write. The write stays with this keyspace, even if the name later
+     * means another one.
+     *
+     * @param then may throw the call's status
+     */
+    public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = ofWrite(write);
+        if (known.isPresent()) Answers.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(write.getKeyspace(), call, then);
+    }
+
+    /**
+     * Finds a keyspace by its name. The caller stays with it, even if the name later means another
+     * one.
+     *
+     * @param then may throw the call's status
+     */
+    public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = find(name);
+        if (known.isPresent()) Answers.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(name, call, then);
+    }
+
+    private void resolveOnceConfirmed(String name, StreamObserver<?> call, IntConsumer then) {
+        confirm(
+                name,
+                Asker.of(call, failures),
+                keyspace -> Answers.checked(call, () -> then.accept(keyspace)));
+    }
+
+    /**
+     * Reads in a keyspace. The name is looked up in the same state that is read.
+     *
+     * @param request makes the read request for the replica
+     */
+    public void read(
+            Function<ReadAnswer, Arrival.Request> request,
+            String name,
+            Asker asker,
+            InKeyspace then) {
+        read(request, name, asker, then, Attempt.FIRST);
+    }
+
+    private void read(
+            Function<ReadAnswer, Arrival.Request> request,
+            String name,
+            Asker asker,
+            InKeyspace then,
+            Attempt attempt) {
+        arrivals.accept(
+                request.apply(
+                        answer(
+                                asker,
+                                (state, standing) ->
+                                        find(name)
+                                                .ifPresentOrElse(
+                                                        id -> then.serve(state, standing, id),
+                                                        () ->
+                                                                again(
+                                                                        request, name, asker, then,
+                                                                        attempt)))));
+    }
+
+    private void again(
+            Function<ReadAnswer, Arrival.Request> request,
+            String name,
+            Asker asker,
+            InKeyspace then,
+            Attempt attempt) {
+        switch (attempt) {
+            case FIRST ->
+                    confirm(
+                            name,
+                            asker,
+                            _ -> read(request, name, asker, then, Attempt.ONCE_CONFIRMED));
+            case ONCE_CONFIRMED -> asker.refused(KeyspaceFailures.noSuch(name));
+        }
+    }
+
+    /** Reads in a known keyspace. If it was deleted, the asker learns that. */
+    void readIn(ReadLevel level, int keyspace, Asker asker, InKeyspace then) {
+        BiConsumer<KeyValueMachine, Standing> ifLive =
+                (state, standing) -> {
+                    if (state.keyspaces().isLive(keyspace)) then.serve(state, standing, keyspace);
+                    else asker.refused(KeyspaceFailures.deleted());
+                };
+        arrivals.accept(level.read(answer(asker, ifLive)));
+    }
+
+    /** Finds a keyspace in a state that is as current as the cluster's. */
+    public void confirm(String name, Asker asker, IntConsumer then) {
+        linearizable(
+                asker,
+                (_, _) ->
+                        find(name)
+                                .ifPresentOrElse(
+                                        then::accept,
+                                        () -> asker.refused(KeyspaceFailures.noSuch(name))));
+    }
+
+    private void linearizable(Asker asker, BiConsumer<KeyValueMachine, Standing> then) {
+        arrivals.accept(new Arrival.Read(Arrival.Level.LINEARIZABLE, answer(asker, then)));
+    }
+
+    private static ReadAnswer answer(Asker asker, BiConsumer<KeyValueMachine, Standing> then) {
+        return new ReadAnswer() {
+            @Override
+            public void serve(KeyValueMachine state, Standing standing) {
+                then.accept(state, standing);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                asker.failed(failure);
+            }
+        };
+    }
+}

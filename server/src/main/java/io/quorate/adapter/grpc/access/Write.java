@@ -1,0 +1,34 @@
+package io.quorate.adapter.grpc.access;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Objections;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.replica.Standing;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * A client's write, with the way to answer it.
+ *
+ * @param command the valid command, with the client's sequence number if the request has one
+ * @param response makes the answer when the command is done
+ * @param receipt makes the header for an error that says that the write was done before
+ */
+public record Write<T>(
+        Command command,
+        BiFunction<Outcome, Standing, T> response,
+        Function<Standing, ResponseHeader> receipt) {
+
+    /** Translates an objection to the status for the caller. */
+    public StatusRuntimeException refusal(
+            Objection objection, Standing standing, CallListener calls) {
+        StatusRuntimeException status = Objections.status(objection, calls);
+        return Failures.withReceipt(status, () -> receipt.apply(standing));
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.adapter.grpc.call;
+
+/** Learns which calls clients make. Called on the loop. */
+public interface CallListener {
+
+    /** Stands for a method that this server does not have, because clients may ask for any name. */
+    String UNKNOWN = "unknown";
+
+    /** A listener that ignores everything. */
+    CallListener NOBODY =
+            new CallListener() {
+                @Override
+                public void handled(
+                        String service, String method, Shape shape, String code, long nanos) {}
+
+                @Override
+                public void pipelined(Kind kind, int operations, long nanos) {}
+
+                @Override
+                public void objected(String reason) {}
+            };
+
+    /** The kinds of calls. */
+    enum Shape {
+        /** One request, one answer. */
+        UNARY,
+        /** Open for as long as the client wants. */
+        STREAM
+    }
+
+    /**
+     * A call has ended.
+     *
+     * @param service its full name, or {@link #UNKNOWN}
+     * @param method its name, or {@link #UNKNOWN}
+     * @param code the gRPC status code
+     * @param nanos the time since its headers arrived
+     */
+    void handled(String service, String method, Shape shape, String code, long nanos);
+
+    /** The kind of a pipeline's operation. */
+    enum Kind {
+        READ,
+        WRITE
+    }
+
+    /**
+     * Operations of a pipeline were answered together.
+     *
+     * @param nanos the time since the first of them arrived
+     */
+    void pipelined(Kind kind, int operations, long nanos);
+
+    /**
+     * The state machine refused a client's command.
+     *
+     * @param reason the {@code ErrorReason} that the client gets
+     */
+    void objected(String reason);
+}

@@ -1,0 +1,33 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.replica.Failure;
+import io.quorate.v1.ErrorReason;
+
+/** Translates the failures of a node whose state is in doubt to gRPC statuses. */
+final class DigestFailures {
+
+    /** A majority settles most such cases within a comparison or two. */
+    private static final long RETRY_AFTER_MS = 500;
+
+    private DigestFailures() {}
+
+    static StatusRuntimeException of(Failure.OfDigest failure) {
+        return switch (failure) {
+            case Failure.StateUnsound _ ->
+                    Failures.status(
+                            Code.UNAVAILABLE,
+                            "this member's data is wrong and is being replaced: ask another member;"
+                                    + " not done",
+                            Failures.notDone(ErrorReason.STATE_UNSOUND));
+            case Failure.StatesDivided _ ->
+                    Failures.status(
+                            Code.UNAVAILABLE,
+                            "the members' states differ, and no majority agrees on one, so the"
+                                    + " cluster takes no writes: see 'kvctl digest'; not done",
+                            Failures.notDone(ErrorReason.STATES_DIVIDED)
+                                    .setRetryAfterMs(RETRY_AFTER_MS));
+        };
+    }
+}

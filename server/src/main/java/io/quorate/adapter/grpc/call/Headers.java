@@ -1,0 +1,132 @@
+package io.quorate.adapter.grpc.call;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.core.session.Floor;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Standing;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SessionGuarantee;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Makes the headers of all answers. */
+public final class Headers {
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final long clusterId;
+    private final String node;
+
+    public Headers(Identity self) {
+        this.clusterId = self.clusterId();
+        this.node = self.node().name();
+    }
+
+    /** The cluster's id in all headers. */
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** For a read that met its consistency level. */
+    public ResponseHeader ofRead(Standing standing, Arrival.Level level) {
+        return of(standing, standing.revision())
+                .setLevel(
+                        switch (level) {
+                            case LINEARIZABLE -> ConsistencyLevel.LINEARIZABLE;
+                            case EVENTUAL -> ConsistencyLevel.EVENTUAL;
+                        })
+                .build();
+    }
+
+    /** For a read at a past revision. */
+    public ResponseHeader ofReadAt(Standing standing, long revision) {
+        return of(standing, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
+    }
+
+    /** For a session's read, with the session's new token. */
+    public ResponseHeader ofSession(
+            Standing standing, Token token, List<SessionGuarantee> guarantees) {
+        return of(standing, standing.revision())
+                .setLevel(ConsistencyLevel.SESSION)
+                .addAllGuarantees(guarantees)
+                .setSessionToken(token.afterRead(standing.reached()))
+                .build();
+    }
+
+    /** For a read with bounded staleness. Part of a millisecond counts as a whole one. */
+    public ResponseHeader ofBounded(Standing standing) {
+        long millis = Math.ceilDiv(standing.stalenessNanos(), NANOS_PER_MILLI);
+        return of(standing, standing.revision())
+                .setLevel(ConsistencyLevel.BOUNDED)
+                .setStalenessMs(millis)
+                .build();
+    }
+
+    /** The session of a write, if it has one. Throws the call's status if its token is invalid. */
+    public Optional<Token> session(RequestContext context) {
+        if (context.getSessionToken().isEmpty() && context.getLevel() != ConsistencyLevel.SESSION) {
+            return Optional.empty();
+        }
+        return Optional.of(Token.read(context.getSessionToken(), clusterId));
+    }
+
+    /** For a write that made a revision. */
+    public ResponseHeader ofWrite(Standing standing, long revision, Optional<Token> session) {
+        return ofCommand(standing, revision, session, Token::afterWrite);
+    }
+
+    /** For a change that made no revision. The header has the current one. */
+    public ResponseHeader ofChange(Standing standing) {
+        return ofChange(standing, standing.revision());
+    }
+
+    /** For a change without a session that made a revision. */
+    public ResponseHeader ofChange(Standing standing, long revision) {
+        return ofWrite(standing, revision, Optional.empty());
+    }
+
+    /** For a write that changed nothing. For the session it counts as a read of the revision. */
+    public ResponseHeader ofNoChange(Standing standing, long revision, Optional<Token> session) {
+        return ofCommand(standing, revision, session, Token::afterRead);
+    }
+
+    /**
+     * For a transaction. It has read at the revision that it made, or at the current one if it
+     * changed nothing.
+     */
+    public ResponseHeader ofTxn(Standing standing, long revision, Optional<Token> session) {
+        return ofCommand(standing, revision, session, Token::afterBoth);
+    }
+
+    /** Makes a header. If the command has a session, {@code next} gives the session's new token. */
+    private ResponseHeader ofCommand(
+            Standing standing,
+            long revision,
+            Optional<Token> session,
+            BiFunction<Token, Floor, ByteString> next) {
+        var header = of(standing, revision).setLevel(ConsistencyLevel.LINEARIZABLE);
+        var met = new Floor(standing.epoch(), revision);
+        session.ifPresent(token -> header.setSessionToken(next.apply(token, met)));
+        return header.build();
+    }
+
+    /** For a response of a watch. The revision is the last that this node has applied. */
+    public ResponseHeader ofWatch(Standing standing) {
+        return of(standing, standing.revision()).build();
+    }
+
+    private ResponseHeader.Builder of(Standing standing, long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setNode(node)
+                .setTerm(standing.term())
+                .setEpoch(standing.epoch())
+                .setRevision(revision);
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Objection;
+import io.quorate.v1.ErrorReason;
+
+/** Translates failures that concern keyspaces to gRPC statuses. */
+public final class KeyspaceFailures {
+
+    private KeyspaceFailures() {}
+
+    /** Why the state machine refused a command. */
+    static StatusRuntimeException of(Objection.OfKeyspace objection) {
+        return switch (objection) {
+            case Objection.UnknownKeyspace unknown ->
+                    Failures.status(
+                            Code.NOT_FOUND,
+                            "the keyspace was deleted (its number was "
+                                    + unknown.keyspace()
+                                    + "); not done",
+                            Failures.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+            case Objection.KeyspaceExists exists ->
+                    Failures.status(
+                            Code.ALREADY_EXISTS,
+                            "keyspace '" + exists.name() + "' already exists; not done",
+                            Failures.notDone(ErrorReason.KEYSPACE_EXISTS));
+            case Objection.TooManyKeyspaces keyspaces ->
+                    Failures.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + keyspaces.max()
+                                    + " keyspaces, as many as it may; not done",
+                            Failures.notDone(ErrorReason.KEYSPACE_FULL));
+            case Objection.KeyspaceFull(String name, KeyspaceLimits limits) ->
+                    Failures.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "keyspace '" + name + "' is full: it " + takes(limits) + "; not done",
+                            Failures.notDone(ErrorReason.KEYSPACE_FULL));
+            case Objection.ValueTooLarge value ->
+                    Failures.status(
+                            Code.INVALID_ARGUMENT,
+                            "the keyspace takes values of at most "
+                                    + counted(value.max(), "byte")
+                                    + "; not done",
+                            Failures.notDone(ErrorReason.INVALID));
+        };
+    }
+
+    private static String takes(KeyspaceLimits limits) {
+        String keys = counted(limits.keysMax(), "key");
+        String bytes = counted(limits.bytesMax(), "byte");
+        if (limits.bytesMax() == 0) return "takes no more than " + keys;
+        if (limits.keysMax() == 0) return "takes no more than " + bytes;
+        return "takes no more than " + keys + " and " + bytes;
+    }
+
+    private static String counted(long number, String noun) {
+        return number == 1 ? "1 " + noun : number + " " + noun + "s";
+    }
+
+    /** Why a watch ended. */
+    public static StatusRuntimeException deleted() {
+        return Failures.status(
+                Code.NOT_FOUND,
+                "the keyspace was deleted",
+                Failures.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** Why a request failed that names an unknown keyspace. */
+    public static StatusRuntimeException noSuch(String name) {
+        return Failures.status(
+                Code.NOT_FOUND,
+                "keyspace '" + name + "' does not exist; not done",
+                Failures.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+}

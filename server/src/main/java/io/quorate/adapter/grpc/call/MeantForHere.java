@@ -1,0 +1,53 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LeaderHint;
+import io.quorate.wire.ClusterHeader;
+
+/**
+ * Refuses calls that are meant for another cluster before anything reads them. From a client's
+ * machine, the address that a member names may lead to another server, which may belong to another
+ * cluster. Calls that name no cluster pass, because earlier clients send none.
+ */
+public final class MeantForHere implements ServerInterceptor {
+
+    /** How much of an invalid header the refusal repeats, in characters. */
+    private static final int SHOWN_MAX = 16;
+
+    private final long clusterId;
+    private final String name;
+
+    public MeantForHere(long clusterId) {
+        this.clusterId = clusterId;
+        this.name = ClusterHeader.text(clusterId);
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        String meant = headers.get(ClusterHeader.KEY);
+        if (meant == null || meant.equals(name)) return next.startCall(call, headers);
+        StatusRuntimeException refusal = refusal(meant);
+        call.close(refusal.getStatus(), refusal.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private StatusRuntimeException refusal(String meant) {
+        String shown = meant.substring(0, Math.min(SHOWN_MAX, meant.length()));
+        return Failures.status(
+                Code.FAILED_PRECONDITION,
+                "this is cluster "
+                        + name
+                        + ", and the request is meant for cluster "
+                        + shown
+                        + "; not done",
+                Failures.notDone(ErrorReason.WRONG_CLUSTER)
+                        .setLeader(LeaderHint.newBuilder().setClusterId(clusterId)));
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.adapter.grpc.call;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Checks and conversions that requests have in common. */
+public final class Requests {
+
+    private Requests() {}
+
+    /**
+     * Converts milliseconds to nanoseconds. A value that is too large becomes the largest possible
+     * one.
+     */
+    public static long nanos(long millis) {
+        return millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** Throws the call's status if there is an objection. */
+    public static void check(Optional<String> whyInvalid) {
+        if (whyInvalid.isPresent()) throw Failures.invalid(whyInvalid.get());
+    }
+
+    public static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+}

@@ -1,0 +1,159 @@
+package io.quorate.adapter.grpc.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.session.Floor;
+import io.quorate.v1.GroupFloor;
+import io.quorate.v1.SessionFloors;
+import io.quorate.v1.SessionGuarantee;
+import io.quorate.v1.SessionToken;
+
+import java.util.Collection;
+import java.util.TreeSet;
+import java.util.zip.CRC32C;
+
+/**
+ * The token of a session, as a request brought it and as the answer returns it. The parts about
+ * quorum keyspaces, and those that only later releases know, are returned unchanged.
+ */
+public final class Token {
+
+    /** The greatest size of a token. The floors of all groups and 16 vectors take much less. */
+    static final int BYTES_MAX = 64 << 10;
+
+    /** The greatest number of quorum keyspaces in one token. */
+    static final int VECTORS_MAX = 16;
+
+    private final SessionFloors floors;
+    private final GroupFloor group;
+
+    private Token(SessionFloors floors) {
+        this.floors = floors;
+        this.group =
+                floors.getGroupsList().stream()
+                        .filter(Token::isOfThisGroup)
+                        .findFirst()
+                        .orElse(GroupFloor.getDefaultInstance());
+    }
+
+    private static boolean isOfThisGroup(GroupFloor floor) {
+        return floor.getGroup() == GroupId.FIRST.value();
+    }
+
+    /**
+     * Reads a token. An empty one begins a new session.
+     *
+     * @param clusterId the cluster to which the token must belong
+     */
+    public static Token read(ByteString bytes, long clusterId) {
+        if (bytes.isEmpty()) {
+            return new Token(SessionFloors.newBuilder().setClusterId(clusterId).build());
+        }
+        SessionFloors floors = floors(bytes);
+        if (floors.getClusterId() != clusterId) {
+            throw Failures.foreignToken(floors.getClusterId(), clusterId);
+        }
+        return new Token(floors);
+    }
+
+    private static SessionFloors floors(ByteString bytes) {
+        if (bytes.size() > BYTES_MAX) throw mangled("it has " + bytes.size() + " bytes");
+        try {
+            SessionToken sealed = SessionToken.parseFrom(bytes);
+            if (sealed.getCrc32C() != crc(sealed.getFloors())) {
+                throw mangled("its checksum is wrong");
+            }
+            SessionFloors floors = SessionFloors.parseFrom(sealed.getFloors());
+            checkSound(floors);
+            return floors;
+        } catch (InvalidProtocolBufferException cut) {
+            throw mangled("it is cut short, or it is no token");
+        }
+    }
+
+    /**
+     * Checks the content. The checksum shows only that nothing changed on the way, not that the
+     * content was right.
+     */
+    private static void checkSound(SessionFloors floors) {
+        var groups = new TreeSet<Integer>();
+        for (GroupFloor group : floors.getGroupsList()) {
+            if (!groups.add(group.getGroup())) throw mangled("it names a group twice");
+            if (group.getRead() < 0 || group.getWrite() < 0) throw mangled("a revision over 2^63");
+        }
+        if (floors.getEpoch() < 0) throw mangled("an epoch over 2^63");
+        if (floors.getVectorsCount() > VECTORS_MAX) {
+            throw mangled("it names more than " + VECTORS_MAX + " keyspaces");
+        }
+    }
+
+    private static RuntimeException mangled(String why) {
+        return Failures.invalid("the session token is damaged: " + why);
+    }
+
+    /** The floor that a read with these guarantees needs. An empty list means all guarantees. */
+    public Floor demand(Collection<SessionGuarantee> guarantees) {
+        boolean all = guarantees.isEmpty();
+        long revision = 0;
+        if (all || guarantees.contains(SessionGuarantee.READ_YOUR_WRITES)) {
+            revision = Math.max(revision, group.getWrite());
+        }
+        if (all || guarantees.contains(SessionGuarantee.MONOTONIC_READS)) {
+            revision = Math.max(revision, group.getRead());
+        }
+        return new Floor(floors.getEpoch(), revision);
+    }
+
+    /** Whether the session has read and written nothing yet, so that it accepts any state. */
+    public boolean isNew() {
+        return floors.getGroupsCount() == 0 && floors.getEpoch() == 0;
+    }
+
+    /** The session's token after this read. */
+    ByteString afterRead(Floor shown) {
+        return sealed(shown, Math.max(group.getRead(), shown.revision()), group.getWrite());
+    }
+
+    /** The session's token after this write. */
+    public ByteString afterWrite(Floor made) {
+        return sealed(made, group.getRead(), Math.max(group.getWrite(), made.revision()));
+    }
+
+    /** The session's token after a command that has read and written. */
+    ByteString afterBoth(Floor met) {
+        long read = Math.max(group.getRead(), met.revision());
+        return sealed(met, read, Math.max(group.getWrite(), met.revision()));
+    }
+
+    /** A result from an earlier epoch changes nothing. */
+    private ByteString sealed(Floor now, long read, long write) {
+        if (now.epoch() < floors.getEpoch()) return sealed(floors);
+        var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
+        next.addGroups(
+                GroupFloor.newBuilder()
+                        .setGroup(GroupId.FIRST.value())
+                        .setRead(read)
+                        .setWrite(write));
+        for (GroupFloor other : floors.getGroupsList()) {
+            if (!isOfThisGroup(other)) next.addGroups(other);
+        }
+        return sealed(next.build());
+    }
+
+    private static ByteString sealed(SessionFloors floors) {
+        ByteString content = floors.toByteString();
+        return SessionToken.newBuilder()
+                .setFloors(content)
+                .setCrc32C(crc(content))
+                .build()
+                .toByteString();
+    }
+
+    private static int crc(ByteString content) {
+        var crc = new CRC32C();
+        crc.update(content.asReadOnlyByteBuffer());
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.adapter.grpc.kv;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.Write;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.call.WireKeys;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Standing;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.TxnResponse;
+
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Translates requests to commands and reads, and outcomes to answers, for single calls and for
+ * pipelines. Each method throws the status of an invalid request.
+ */
+final class KvRequests {
+
+    /** A read of one key. */
+    record Get(GetRequest request, Bytes key, ReadLevel level) {
+
+        /** The name of the keyspace to read. */
+        String keyspace() {
+            return request.getContext().getKeyspace();
+        }
+
+        /** Reads the current state. */
+        GetResponse read(KeyValueMachine state, int keyspace, Standing standing, Headers headers) {
+            var response = GetResponse.newBuilder().setHeader(level.header(headers, standing));
+            state.get(keyspace, key)
+                    .ifPresent(live -> response.setKv(WireKeys.keyValue(request.getKey(), live)));
+            return response.build();
+        }
+    }
+
+    private final KeyspaceNames names;
+    private final Headers headers;
+    private final WriteResponses written;
+
+    KvRequests(KeyspaceNames names, Headers headers) {
+        this.names = names;
+        this.headers = headers;
+        this.written = new WriteResponses(headers);
+    }
+
+    Write<PutResponse> put(int keyspace, PutRequest request) {
+        RequestContext context = request.getContext();
+        Optional<Token> session = headers.session(context);
+        ByteString key = request.getKey();
+        var command =
+                new Command.Put(
+                        keyspace,
+                        Requests.bytes(key),
+                        Requests.bytes(request.getValue()),
+                        request.getLease(),
+                        Requests.nanos(request.getTtlMs()),
+                        TxnRequests.previous(request.getReturnPrevious()));
+        return write(
+                command,
+                context,
+                (outcome, standing) -> written.put(key, outcome, standing, session));
+    }
+
+    Write<DeleteResponse> delete(int keyspace, DeleteRequest request) {
+        RequestContext context = request.getContext();
+        Optional<Token> session = headers.session(context);
+        if (request.hasRange() && !request.getKey().isEmpty()) {
+            throw Failures.invalid("the delete has both a key and a range");
+        }
+        Keys keys =
+                request.hasRange()
+                        ? TxnRequests.range(keyspace, request.getRange())
+                        : new Keys.One(keyspace, Requests.bytes(request.getKey()));
+        return write(
+                new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
+                context,
+                (outcome, standing) -> written.delete(outcome, standing, session));
+    }
+
+    Write<TxnResponse> txn(int keyspace, TxnRequest request) {
+        RequestContext context = request.getContext();
+        Optional<Token> session = headers.session(context);
+        return write(
+                TxnRequests.command(keyspace, request.getTxn()),
+                context,
+                (outcome, standing) -> written.txn(request.getTxn(), outcome, standing, session));
+    }
+
+    private <T> Write<T> write(
+            Command.Change change,
+            RequestContext context,
+            BiFunction<Outcome, Standing, T> response) {
+        Command.Write asked = fenced(change, context);
+        Requests.check(Limits.whyInvalid(asked));
+        return new Write<>(numbered(asked, context), response, headers::ofChange);
+    }
+
+    /** The change with the request's fence, if it has one. */
+    private Command.Write fenced(Command.Change change, RequestContext context) {
+        if (!context.hasFence()) return change;
+        io.quorate.v1.Fence asked = context.getFence();
+        var fence =
+                new Fence(
+                        names.ofFence(asked.getKeyspace()),
+                        Requests.bytes(asked.getKey()),
+                        asked.getCreateRevision());
+        return new Command.Fenced(fence, change);
+    }
+
+    /** Wraps a valid change so that it takes effect once, if the request numbers it. */
+    private static Command numbered(Command.Write change, RequestContext context) {
+        boolean isNumbered = context.getClientId() != 0;
+        if (!isNumbered && (context.getSequence() != 0 || context.getLowestUnanswered() != 0)) {
+            throw Failures.invalid("sequence and lowest_unanswered need a client_id");
+        }
+        if (!isNumbered) return change;
+        var once =
+                new Command.Once(
+                        context.getClientId(),
+                        context.getSequence(),
+                        context.getLowestUnanswered(),
+                        CommandCodec.encode(change));
+        Requests.check(Limits.whyInvalid(once));
+        return once;
+    }
+
+    Get get(GetRequest request) {
+        ReadLevel level = ReadLevel.of(request.getContext(), headers.clusterId());
+        Bytes key = Requests.bytes(request.getKey());
+        Requests.check(Limits.whyInvalidKey(key));
+        return new Get(request, key, level);
+    }
+}

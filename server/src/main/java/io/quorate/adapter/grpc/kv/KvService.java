@@ -1,0 +1,116 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.TxnResponse;
+
+/**
+ * Serves puts, gets, deletes, ranges and transactions, as single calls and on streams of batches.
+ * It checks requests, and the replica answers them.
+ */
+public final class KvService extends KvGrpc.KvImplBase {
+
+    private final KeyspaceNames names;
+    private final Writes writes;
+    private final Headers headers;
+    private final KvRequests requests;
+    private final Failures failures;
+    private final PastGets past;
+    private final RangeReads ranges;
+    private final Pipelines pipelines;
+
+    public KvService(
+            KeyspaceNames names,
+            Writes writes,
+            Headers headers,
+            Failures failures,
+            PastGets past,
+            RangeReads ranges,
+            Pipelines pipelines) {
+        this.names = names;
+        this.writes = writes;
+        this.headers = headers;
+        this.requests = new KvRequests(names, headers);
+        this.failures = failures;
+        this.past = past;
+        this.ranges = ranges;
+        this.pipelines = pipelines;
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> responses) {
+        names.resolve(
+                request.getContext(),
+                responses,
+                keyspace -> writes.write(requests.put(keyspace, request), responses));
+    }
+
+    @Override
+    public void delete(DeleteRequest request, StreamObserver<DeleteResponse> responses) {
+        names.resolve(
+                request.getContext(),
+                responses,
+                keyspace -> writes.write(requests.delete(keyspace, request), responses));
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> responses) {
+        names.resolve(
+                request.getContext(),
+                responses,
+                keyspace -> writes.write(requests.txn(keyspace, request), responses));
+    }
+
+    @Override
+    public void get(GetRequest request, StreamObserver<GetResponse> responses) {
+        Answers.checked(responses, () -> get(requests.get(request), responses));
+    }
+
+    private void get(KvRequests.Get get, StreamObserver<GetResponse> responses) {
+        Asker asker = Asker.of(responses, failures);
+        switch (get.level()) {
+            case ReadLevel.Now _, ReadLevel.Session _, ReadLevel.Bounded _ ->
+                    names.read(
+                            get.level()::read,
+                            get.keyspace(),
+                            asker,
+                            (state, standing, keyspace) ->
+                                    Answers.send(
+                                            responses,
+                                            get.read(state, keyspace, standing, headers)));
+            case ReadLevel.AtRevision at ->
+                    past.begin(get, at, asker, response -> Answers.send(responses, response));
+        }
+    }
+
+    @Override
+    public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
+        Answers.checked(
+                responses,
+                () -> ranges.begin(request, (ServerCallStreamObserver<RangeResponse>) responses));
+    }
+
+    @Override
+    public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
+        return pipelines.open((ServerCallStreamObserver<PipelineResponse>) responses);
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.WireKeys;
+import io.quorate.core.state.KeyValueView;
+import io.quorate.replica.Failure;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.function.Consumer;
+
+/** Gets at a past revision. They run outside the loop, because they may read the disk. */
+public final class PastGets {
+
+    private final ViewReads reads;
+
+    public PastGets(ViewReads reads) {
+        this.reads = reads;
+    }
+
+    /**
+     * Reads a key at a revision.
+     *
+     * @param asker learns why there is no answer, on any thread
+     * @param then gets the answer, on any thread
+     */
+    void begin(
+            KvRequests.Get get,
+            ReadLevel.AtRevision level,
+            Asker asker,
+            Consumer<GetResponse> then) {
+        reads.begin(
+                level,
+                get.keyspace(),
+                asker,
+                (header, view, keyspace) ->
+                        reads.pool().execute(() -> read(get, keyspace, header, view, asker, then)));
+    }
+
+    private void read(
+            KvRequests.Get get,
+            int keyspace,
+            ResponseHeader header,
+            KeyValueView view,
+            Asker asker,
+            Consumer<GetResponse> then) {
+        var response = GetResponse.newBuilder().setHeader(header);
+        try {
+            view.getAt(keyspace, get.key(), header.getRevision())
+                    .map(version -> WireKeys.keyValue(get.request().getKey(), version))
+                    .ifPresent(response::setKv);
+            then.accept(response.build());
+        } catch (IllegalStateException storeIsClosed) {
+            asker.failed(new Failure.ShuttingDown());
+        } finally {
+            reads.close(view);
+        }
+    }
+}

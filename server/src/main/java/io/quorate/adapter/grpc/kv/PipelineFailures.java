@@ -1,0 +1,79 @@
+package io.quorate.adapter.grpc.kv;
+
+import com.google.protobuf.Any;
+import com.google.rpc.Status;
+
+import io.grpc.Metadata;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.replica.Failure;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PipelineFailure;
+
+/**
+ * Translates failures of single operations to results on a stream, and to the end of the stream.
+ */
+final class PipelineFailures {
+
+    private PipelineFailures() {}
+
+    /**
+     * Whether the stream ends after an operation with this failure. That is so if another member or
+     * a later attempt might do the operation, because later operations would then take effect
+     * before it.
+     */
+    static boolean isLast(Failure failure) {
+        return switch (failure) {
+            case Failure.NotLeader _,
+                    Failure.Overloaded _,
+                    Failure.OutOfTurn _,
+                    Failure.NoState _,
+                    Failure.NotConfirmed _,
+                    Failure.NoSpace _,
+                    Failure.OfDigest _,
+                    Failure.DiskLost _,
+                    Failure.ShuttingDown _,
+                    Failure.OutcomeUnknown _,
+                    Failure.Behind _ ->
+                    true;
+            case Failure.FutureRevision _,
+                    Failure.Compacted _,
+                    Failure.OtherEpoch _,
+                    Failure.FutureFloor _,
+                    Failure.OfChange _ ->
+                    false;
+        };
+    }
+
+    /** The same refusal with a reason that tells the client not to try again. */
+    static StatusRuntimeException forGood(StatusRuntimeException why) {
+        Status rpc = Failures.rpc(why);
+        ErrorDetail detail = Failures.detail(rpc);
+        if (detail.getReason() != ErrorReason.OVERLOADED) return why;
+        ErrorDetail.Builder invalid = Failures.notDone(ErrorReason.INVALID);
+        Code code = io.grpc.Status.fromCodeValue(rpc.getCode()).getCode();
+        return Failures.status(code, rpc.getMessage(), invalid);
+    }
+
+    /** Converts a call's status to the failure of an operation. */
+    static PipelineFailure of(StatusRuntimeException status) {
+        Status rpc = Failures.rpc(status);
+        return PipelineFailure.newBuilder()
+                .setDetail(Failures.detail(rpc))
+                .setMessage(rpc.getMessage())
+                .build();
+    }
+
+    /** The end of a stream after this failure. Operations without a result are not done. */
+    static StatusRuntimeException endingWith(StatusRuntimeException last) {
+        Status rpc = Failures.rpc(last);
+        ErrorDetail notDone =
+                Failures.detail(rpc).toBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
+        Status end = rpc.toBuilder().clearDetails().addDetails(Any.pack(notDone)).build();
+        return StatusProto.toStatusRuntimeException(end, new Metadata());
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.replica.Failure;
+import io.quorate.v1.PipelineResult;
+
+/** One operation of a stream, from its request to its result. On the loop. */
+abstract sealed class PipelineStep
+        permits PipelineWrite, PipelineGet, PipelineNaming, PipelineStep.Refused {
+
+    /** Its effect on the state, which determines the steps with which it may overlap. */
+    enum Effect {
+        READS,
+        WRITES,
+        NONE
+    }
+
+    /** The size of its result. */
+    enum Answer {
+        SMALL,
+        /** Up to some megabytes. The size is known only when the step is done. */
+        MAY_BE_LARGE
+    }
+
+    private final PipelineStream stream;
+    private final int requestBytes;
+    private final Effect effect;
+    private final Answer answer;
+    private final long arrivedNanos = System.nanoTime();
+    private PipelineResult result = PipelineResult.getDefaultInstance();
+    private boolean isDone;
+    private long place;
+
+    PipelineStep(PipelineStream stream, int requestBytes, Effect effect, Answer answer) {
+        this.stream = stream;
+        this.requestBytes = requestBytes;
+        this.effect = effect;
+        this.answer = answer;
+    }
+
+    /** Passes the operation to the replica. It may be done before this returns. */
+    abstract void begin();
+
+    final PipelineStream stream() {
+        return stream;
+    }
+
+    final int requestBytes() {
+        return requestBytes;
+    }
+
+    /** Its position among the steps that its stream has begun. */
+    final long place() {
+        return place;
+    }
+
+    final void takePlace(long itsPlace) {
+        place = itsPlace;
+    }
+
+    /** When it arrived, by {@link System#nanoTime}. */
+    final long arrivedNanos() {
+        return arrivedNanos;
+    }
+
+    final Effect effect() {
+        return effect;
+    }
+
+    final boolean mayAnswerMuch() {
+        return answer == Answer.MAY_BE_LARGE;
+    }
+
+    final boolean isDone() {
+        return isDone;
+    }
+
+    /** The result, once the step is done. */
+    final PipelineResult result() {
+        return result;
+    }
+
+    final void done(PipelineResult itsResult) {
+        result = itsResult;
+        isDone = true;
+        stream.done(this);
+    }
+
+    /** The operation fails, and the stream goes on. */
+    final void refused(StatusRuntimeException why) {
+        done(PipelineResult.newBuilder().setFailure(PipelineFailures.of(why)).build());
+    }
+
+    /** The replica could not do the operation. */
+    public final void failed(Failure failure) {
+        StatusRuntimeException status = stream.pipelines().status(failure);
+        if (PipelineFailures.isLast(failure)) stream.endBehind(this, status);
+        refused(status);
+    }
+
+    static PipelineStep refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
+        return new Refused(stream, bytes, why);
+    }
+
+    /** An operation that breaks a rule. It fails in its turn. */
+    static final class Refused extends PipelineStep {
+
+        private final StatusRuntimeException why;
+
+        private Refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
+            super(stream, bytes, Effect.NONE, Answer.SMALL);
+            this.why = why;
+        }
+
+        @Override
+        void begin() {
+            refused(why);
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Selection;
+import io.quorate.core.state.KeyValueView;
+import io.quorate.core.state.RangeCursor;
+import io.quorate.replica.Failure;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Reads ranges page by page, as fast as their callers take the pages. */
+public final class RangeReads {
+
+    /**
+     * How many sorted ranges may be open. Each keeps some megabytes until its caller has taken
+     * them.
+     */
+    private static final int SORTS_MAX = 4;
+
+    private final ViewReads reads;
+    private final AtomicInteger sorts = new AtomicInteger();
+
+    public RangeReads(ViewReads reads) {
+        this.reads = reads;
+    }
+
+    /** Begins a range. Throws the call's status if the request cannot be served. */
+    void begin(RangeRequest request, ServerCallStreamObserver<RangeResponse> call) {
+        ReadLevel level = ReadLevel.of(request.getContext(), reads.clusterId());
+        Bytes start = Requests.bytes(request.getStart());
+        Bytes end = Requests.bytes(request.getEnd());
+        Requests.check(Limits.whyInvalidBound(start));
+        Requests.check(Limits.whyInvalidBound(end));
+        if (request.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
+        if (request.getContent() == RangeContent.UNRECOGNIZED) {
+            throw Failures.invalid("unknown range content " + request.getContentValue());
+        }
+        Selection selection = RangeSelection.of(request, () -> !call.isCancelled());
+        var pages = new RangePages(call, start, selection, request.getContent(), reads);
+        var range = new Range(pages, end, selection, reads.asker(call));
+        reads.begin(
+                level,
+                request.getContext().getKeyspace(),
+                range.asker(),
+                (header, view, keyspace) -> begin(range, header, view, keyspace));
+    }
+
+    /** Begins to read a view, or continues in it. */
+    private void begin(Range range, ResponseHeader header, KeyValueView view, int keyspace) {
+        if (range.isSorted() && sorts.incrementAndGet() > SORTS_MAX) {
+            sorts.decrementAndGet();
+            reads.close(view);
+            range.asker().failed(new Failure.Overloaded("sorted ranges"));
+        } else {
+            range.pages().begin(new InView(range, header, view, keyspace));
+        }
+    }
+
+    /** The unchanging properties of a range that is being read. */
+    private record Range(RangePages pages, Bytes end, Selection selection, Asker asker) {
+
+        boolean isSorted() {
+            return selection.order().isSorted();
+        }
+    }
+
+    /** A range in one view. */
+    private final class InView implements RangePages.Source {
+
+        private final Range range;
+        private final ResponseHeader header;
+        private final KeyValueView view;
+        private final int keyspace;
+        private boolean isClosed;
+        private boolean isAsked;
+
+        InView(Range range, ResponseHeader header, KeyValueView view, int keyspace) {
+            this.range = range;
+            this.header = header;
+            this.view = view;
+            this.keyspace = keyspace;
+        }
+
+        @Override
+        public ResponseHeader header() {
+            return header;
+        }
+
+        @Override
+        public RangeCursor open(Bytes start) {
+            return view.rangeAt(
+                    keyspace, start, range.end(), header.getRevision(), range.selection());
+        }
+
+        @Override
+        public boolean isOpen() {
+            return !isClosed;
+        }
+
+        @Override
+        public void close() {
+            if (isClosed) return;
+            isClosed = true;
+            if (range.isSorted()) sorts.decrementAndGet();
+            reads.close(view);
+        }
+
+        @Override
+        public void again() {
+            if (isAsked) return;
+            isAsked = true;
+            reads.again(
+                    keyspace,
+                    header.getRevision(),
+                    range.asker(),
+                    now -> begin(range, header, now, keyspace));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.adapter.grpc.lock;
+
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The commands of locks and elections. Each may be repeated without doing more. */
+final class LockCommands {
+
+    /** No lease has this id. */
+    private static final long NO_LEASE = Long.MAX_VALUE;
+
+    private LockCommands() {}
+
+    /**
+     * Takes a place in a queue, or finds the existing one.
+     *
+     * @param value the value of the place's key. If empty, a new key gets an empty value, and an
+     *     existing key keeps its value
+     */
+    static Command enter(LockQueue queue, long lease, Optional<Bytes> value) {
+        Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
+        var put =
+                new Command.Put(
+                        key.keyspace(),
+                        key.key(),
+                        value.orElse(Bytes.EMPTY),
+                        lease,
+                        Previous.LEFT_OUT);
+        var read = new Query(key, 1, Query.Content.KEYS);
+        List<Operation> again =
+                value.isEmpty() ? List.of(read) : List.of(unlessItHolds(key, put), read);
+        return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
+    }
+
+    /** Puts the value unless the key already has it or is no place. */
+    private static Operation unlessItHolds(Keys.One key, Command.Put put) {
+        var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
+        var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
+        return new Command.Txn(List.of(attached(key, put.lease())), List.of(unlessSo), List.of());
+    }
+
+    /**
+     * The create revision of the place that {@link #enter} took or found; empty if another key has
+     * its name.
+     */
+    static OptionalLong entered(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn
+                && txn.results().getLast() instanceof Outcome.Read read) {
+            KeyVersion live = read.found().getFirst();
+            return LockQueue.isStillPlace(live.key(), live.version())
+                    ? OptionalLong.of(live.version().createRevision())
+                    : OptionalLong.empty();
+        }
+        throw new InvariantViolation("a place in a queue came out as " + outcome);
+    }
+
+    /**
+     * Gives up a place if it still exists. Throws the call's status if the fence cannot name a
+     * place.
+     */
+    static Command leave(int keyspace, io.quorate.v1.Fence asked) {
+        Fence place = fence(keyspace, asked);
+        var key = new Keys.One(place.keyspace(), place.key());
+        var delete = new Command.Delete(key, Previous.LEFT_OUT);
+        long lease = LockQueue.lease(place.key()).orElse(NO_LEASE);
+        return new Command.Txn(
+                List.of(created(key, place.createRevision()), attached(key, lease)),
+                List.of(delete),
+                List.of());
+    }
+
+    /** Whether {@link #leave} found the place. */
+    static boolean left(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn) return txn.branch() == Outcome.Branch.SUCCESS;
+        throw new InvariantViolation("a place in a queue went as " + outcome);
+    }
+
+    /** The revision that a command for a place made, or the current one if it changed nothing. */
+    static long revision(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Txn txn -> txn.revision();
+            case Outcome.Put put -> put.revision();
+            default -> throw new InvariantViolation("a place in a queue came out as " + outcome);
+        };
+    }
+
+    /** Changes the value of a place. Throws the call's status if the fence cannot name a place. */
+    static Command proclaim(int keyspace, io.quorate.v1.Fence asked, Bytes value) {
+        Fence place = fence(keyspace, asked);
+        long lease =
+                LockQueue.lease(place.key())
+                        .orElseThrow(
+                                () -> Failures.invalid("the fence's key belongs to no candidate"));
+        return new Command.Fenced(
+                place,
+                new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT));
+    }
+
+    private static Fence fence(int keyspace, io.quorate.v1.Fence asked) {
+        if (asked.getCreateRevision() < 1) {
+            throw Failures.invalid("a fence's revision is 1 to 2^63 - 1");
+        }
+        return new Fence(keyspace, Requests.bytes(asked.getKey()), asked.getCreateRevision());
+    }
+
+    private static Compare created(Keys.One key, long revision) {
+        return equal(key, Compare.Field.CREATE_REVISION, revision);
+    }
+
+    private static Compare attached(Keys.One key, long lease) {
+        return equal(key, Compare.Field.LEASE, lease);
+    }
+
+    private static Compare equal(Keys.One key, Compare.Field field, long number) {
+        return new Compare(key, new Compare.Test.Number(field, Compare.Relation.EQUAL, number));
+    }
+}

@@ -1,0 +1,175 @@
+package io.quorate.adapter.grpc.lock;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.KeySpan;
+import io.quorate.core.state.KeyValueView;
+import io.quorate.core.state.Page;
+import io.quorate.core.state.RangeCursor;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * The queue of a lock or an election. Its places are the live keys NAME/LEASE that are attached to
+ * the lease that they name (in lower-case hexadecimal), in the order of their create revisions. The
+ * keys are those of etcd. A key with another slash after the name belongs to another lock. A key
+ * that is attached to no lease or to another one is no place.
+ */
+record LockQueue(int keyspace, Bytes name) {
+
+    private static final byte SLASH = '/';
+    private static final int DIGITS_MAX = 2 * Long.BYTES;
+
+    /** The longest name, so that its places are valid keys. */
+    private static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - DIGITS_MAX;
+
+    private static final int PAGE_KEYS = 1_000;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** The position of a place. */
+    sealed interface Rank {
+
+        /** The place does not exist, or not any more. */
+        record Gone() implements Rank {}
+
+        /** It is the first. */
+        record First() implements Rank {}
+
+        /** Another place is right before it. */
+        record Behind(Bytes key) implements Rank {}
+    }
+
+    /**
+     * The queue that a request names, in the default keyspace until the request's keyspace is
+     * found. Throws the call's status if the name is invalid.
+     */
+    static LockQueue of(ByteString name) {
+        if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
+            throw Failures.invalid(
+                    "the name of a lock or an election has 1 to " + NAME_BYTES_MAX + " bytes");
+        }
+        return new LockQueue(Keyspaces.DEFAULT, Requests.bytes(name));
+    }
+
+    /** The queue of the same name in another keyspace. */
+    LockQueue in(int other) {
+        return new LockQueue(other, name);
+    }
+
+    /** The key of a lease's place. */
+    Bytes key(long lease) {
+        byte[] digits = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
+        return joined(SLASH, digits);
+    }
+
+    /** The range of keys that contains all places. */
+    KeySpan span() {
+        return KeySpan.ofRange(keyspace, start(), end());
+    }
+
+    private Bytes start() {
+        return joined(SLASH, new byte[0]);
+    }
+
+    private Bytes end() {
+        return joined((byte) (SLASH + 1), new byte[0]);
+    }
+
+    private Bytes joined(byte next, byte[] rest) {
+        byte[] key = new byte[name.size() + 1 + rest.length];
+        System.arraycopy(name.array(), name.arrayOffset(), key, 0, name.size());
+        key[name.size()] = next;
+        System.arraycopy(rest, 0, key, name.size() + 1, rest.length);
+        return Bytes.wrap(key);
+    }
+
+    /** The lease of a place's key; empty if the key cannot be a place of any queue. */
+    static OptionalLong lease(Bytes key) {
+        int slash = key.size() - 1;
+        while (slash >= 0 && key.at(slash) != SLASH) slash--;
+        int digits = key.size() - slash - 1;
+        if (slash < 1 || digits < 1 || digits > DIGITS_MAX) return OptionalLong.empty();
+        long lease = 0;
+        for (int i = slash + 1; i < key.size(); i++) {
+            byte digit = key.at(i);
+            boolean isDigit = digit >= '0' && digit <= '9' || digit >= 'a' && digit <= 'f';
+            if (!isDigit) return OptionalLong.empty();
+            lease = lease << 4 | Character.digit(digit, 16);
+        }
+        return OptionalLong.of(lease);
+    }
+
+    private boolean isPlace(KeyVersion live) {
+        OptionalLong lease = lease(live.key());
+        return lease.isPresent()
+                && live.version().lease() == lease.getAsLong()
+                && live.key().equals(key(lease.getAsLong()));
+    }
+
+    /** Whether a key that was a place is still one with this version. */
+    static boolean isStillPlace(Bytes key, Version live) {
+        return live.lease() == lease(key).orElse(0);
+    }
+
+    /** Finds the position of a place in a view. Reads the disk. */
+    Rank rank(KeyValueView view, Bytes key, long createRevision) {
+        boolean isThere =
+                view.get(keyspace, key)
+                        .filter(live -> live.createRevision() == createRevision)
+                        .filter(live -> isStillPlace(key, live))
+                        .isPresent();
+        if (!isThere) return new Rank.Gone();
+        return last(view, createRevision)
+                .<Rank>map(before -> new Rank.Behind(before.key()))
+                .orElseGet(Rank.First::new);
+    }
+
+    /** The last place that was taken before a revision. */
+    private Optional<KeyVersion> last(KeyValueView view, long before) {
+        return best(view, place -> created(place) < before, (one, other) -> one > other);
+    }
+
+    /** The first place, whose client holds the lock. Reads the disk. */
+    Optional<KeyVersion> first(KeyValueView view) {
+        return best(view, _ -> true, (one, other) -> one < other);
+    }
+
+    private static long created(KeyVersion place) {
+        return place.version().createRevision();
+    }
+
+    /** Chooses one of two create revisions. */
+    private interface Preference {
+        boolean isBetter(long one, long other);
+    }
+
+    private Optional<KeyVersion> best(
+            KeyValueView view, Predicate<KeyVersion> wanted, Preference preference) {
+        Optional<KeyVersion> best = Optional.empty();
+        try (RangeCursor cursor = view.range(keyspace, start(), end())) {
+            boolean isLast = false;
+            while (!isLast) {
+                Page page = cursor.next(PAGE_KEYS, PAGE_BYTES);
+                for (KeyVersion live : page.versions()) {
+                    if (!isPlace(live) || !wanted.test(live)) continue;
+                    boolean isBetter =
+                            best.isEmpty()
+                                    || preference.isBetter(created(live), created(best.get()));
+                    if (isBetter) best = Optional.of(live);
+                }
+                isLast = page.last();
+            }
+        }
+        return best;
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorate.adapter.grpc.memory;
+
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.internal.PlatformDependent;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * How much memory clients' calls may take, in bytes: a share of the heap for requests, and a share
+ * of the memory outside it for answers on their way.
+ *
+ * @param calls the number of open calls
+ * @param callsMax the limit on open calls, because even an idle one costs some KiB
+ * @param requests the requests that have arrived
+ * @param answers the answers that will leave
+ * @param buffers the buffers of clients' connections
+ */
+public record CallMemory(
+        AtomicInteger calls,
+        int callsMax,
+        RequestBytes requests,
+        AnswerRoom answers,
+        PooledByteBufAllocator buffers) {
+
+    /**
+     * Requests may take this part of the heap. Each is in memory twice, as it arrived and as the
+     * replicated command. The log, its followers and watches hold more.
+     */
+    private static final int PARTS_OF_HEAP = 8;
+
+    /** There may be one open call for this many bytes of the heap. */
+    private static final int BYTES_A_CALL = 8 << 10;
+
+    /**
+     * Buffers may take this part of the memory outside the heap before answers have to wait. Twice
+     * as much may be allocated for them, because a piece is freed only when all of it is unused.
+     */
+    private static final double PART_OF_DIRECT = 0.375;
+
+    /** Even with little memory, there is room for some of the largest requests and answers. */
+    private static final long BYTES_MIN = 4 << 20;
+
+    /**
+     * Buffers come from pieces of 4 MiB. This is the power of two by which a piece is larger than a
+     * page.
+     */
+    private static final int PIECE_ORDER = 9;
+
+    private static final int PAGE_BYTES = 8 << 10;
+
+    /** Whether more calls are open than allowed. */
+    boolean hasTooManyCalls() {
+        return calls.get() > callsMax;
+    }
+
+    /** Computes the limits from the memory of this process. */
+    public static CallMemory ofProcess() {
+        long ofHeap = Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP;
+        long ofDirect = (long) (PlatformDependent.maxDirectMemory() * PART_OF_DIRECT);
+        return of(Math.max(BYTES_MIN, ofHeap), Math.max(BYTES_MIN, ofDirect));
+    }
+
+    public static CallMemory of(long requestBytesMax, long bufferBytesMax) {
+        var buffers =
+                new PooledByteBufAllocator(
+                        true,
+                        1,
+                        1,
+                        PAGE_BYTES,
+                        PIECE_ORDER,
+                        PooledByteBufAllocator.defaultSmallCacheSize(),
+                        PooledByteBufAllocator.defaultNormalCacheSize(),
+                        true);
+        return new CallMemory(
+                new AtomicInteger(),
+                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / BYTES_A_CALL),
+                new RequestBytes(requestBytesMax),
+                new AnswerRoom(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
+                buffers);
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorate.adapter.grpc.memory;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.quorate.peer.v1.PeerGrpc;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the bytes of one call. A request counts from its first byte on. If there is no room for
+ * the next one, the service that handles the call is told once to end it.
+ */
+public final class Metered extends ServerStreamTracer {
+
+    private static final Context.Key<Metered> OF_CALL =
+            Context.keyWithDefault(
+                    "metered",
+                    new Metered(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
+
+    private final CallMemory memory;
+    private final Executor loop;
+    private final AtomicLong held = new AtomicLong();
+    private Runnable whenTooMuch = () -> {};
+    private boolean isTooMuch;
+
+    private Metered(CallMemory memory, Executor loop) {
+        this.memory = memory;
+        this.loop = loop;
+    }
+
+    /** Makes a counter for each call. */
+    public static Factory factory(CallMemory memory, Executor loop) {
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                memory.calls().incrementAndGet();
+                return new Metered(memory, loop);
+            }
+        };
+    }
+
+    /** The same for the peers' port, where the members' own messages do not count. */
+    public static Factory ofHandedOn(CallMemory memory, Executor loop) {
+        Factory counting = factory(memory, loop);
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return method.startsWith(PeerGrpc.SERVICE_NAME)
+                        ? new ServerStreamTracer() {}
+                        : counting.newServerStreamTracer(method, headers);
+            }
+        };
+    }
+
+    /**
+     * The counter of the call that is being handled. Outside of calls, a counter without limits.
+     */
+    public static Metered ofCall() {
+        return OF_CALL.get();
+    }
+
+    /**
+     * Sets what ends the call if there is no room for what it sends.
+     *
+     * @param end called on the loop, after everything that arrived so far was handled
+     */
+    public void whenTooMuch(Runnable end) {
+        whenTooMuch = end;
+    }
+
+    /** Whether there was no room for the last bytes. */
+    boolean isTooMuch() {
+        return isTooMuch;
+    }
+
+    /**
+     * Keeps counting what has arrived, even if the call ends, until the caller runs the result,
+     * once.
+     */
+    public Runnable keep() {
+        long kept = held.getAndSet(0);
+        return () -> memory.requests().giveBack(kept);
+    }
+
+    /** Stops counting what has arrived, because it is answered or counted elsewhere. */
+    void release() {
+        memory.requests().giveBack(held.getAndSet(0));
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(OF_CALL, this);
+    }
+
+    @Override
+    public void inboundWireSize(long bytes) {
+        boolean hasRoom = memory.requests().take(bytes);
+        long all = held.addAndGet(bytes);
+        if (hasRoom || isTooMuch || all <= RequestBytes.SMALL_BYTES_MAX) return;
+        isTooMuch = true;
+        memory.requests().refuse();
+        // The call may get another service until then.
+        loop.execute(() -> whenTooMuch.run());
+    }
+
+    @Override
+    public void outboundWireSize(long bytes) {
+        memory.answers().sent(bytes);
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+        memory.calls().decrementAndGet();
+        release();
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.core.NodeId;
+
+/**
+ * What this node tells clients and peers about itself.
+ *
+ * @param clusterId the same on all members of a cluster
+ * @param incarnation the random number of the data directory
+ * @param clientAddress the host:port for clients
+ * @param peerAddress the host:port for peers
+ * @param version the release
+ * @param engine the consensus engine: "raft"
+ */
+public record Identity(
+        long clusterId,
+        NodeId node,
+        long incarnation,
+        String clientAddress,
+        String peerAddress,
+        String version,
+        String engine) {}

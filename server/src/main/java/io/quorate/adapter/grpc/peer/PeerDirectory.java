@@ -1,0 +1,75 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.core.NodeId;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What peers have told about themselves. Owned by the loop. */
+public final class PeerDirectory {
+
+    private final long clusterId;
+    private final PeerListener listener;
+    private final Map<NodeId, String> clientAddresses = new TreeMap<>();
+    private final Map<NodeId, Long> incarnations = new TreeMap<>();
+    private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
+    private final Map<NodeId, Boolean> connected = new TreeMap<>();
+
+    /** A directory without a listener. */
+    public PeerDirectory() {
+        this(0, PeerListener.NOBODY);
+    }
+
+    /**
+     * @param clusterId the cluster of the peers
+     * @param listener learns about the links
+     */
+    PeerDirectory(long clusterId, PeerListener listener) {
+        this.clusterId = clusterId;
+        this.listener = listener;
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    PeerListener listener() {
+        return listener;
+    }
+
+    void announced(NodeId peer, String clientAddress, long incarnation) {
+        clientAddresses.put(peer, clientAddress);
+        incarnations.put(peer, incarnation);
+    }
+
+    /** The number of the peer's data directory; 0 if this node has not heard from it yet. */
+    public long incarnation(NodeId peer) {
+        return incarnations.getOrDefault(peer, 0L);
+    }
+
+    /** A peer has told the highest cluster version that it supports. */
+    void understands(NodeId peer, int clusterVersion) {
+        clusterVersions.put(peer, clusterVersion);
+    }
+
+    /**
+     * The highest cluster version that the peer supports; 0 if this node has not heard from it yet.
+     */
+    public int clusterVersion(NodeId peer) {
+        return clusterVersions.getOrDefault(peer, 0);
+    }
+
+    void connected(NodeId peer, boolean isConnected) {
+        connected.put(peer, isConnected);
+        listener.connected(peer, isConnected);
+    }
+
+    public Optional<String> clientAddress(NodeId peer) {
+        return Optional.ofNullable(clientAddresses.get(peer));
+    }
+
+    public boolean isConnected(NodeId peer) {
+        return connected.getOrDefault(peer, false);
+    }
+}

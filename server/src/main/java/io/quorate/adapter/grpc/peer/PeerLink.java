@@ -1,0 +1,324 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.core.NodeId;
+import io.quorate.peer.v1.Hello;
+import io.quorate.peer.v1.PeerFrame;
+import io.quorate.peer.v1.PeerGrpc;
+import io.quorate.peer.v1.PeerMessage;
+import io.quorate.peer.v1.PeerWelcome;
+import io.quorate.replica.Belonging;
+import io.quorate.wire.Address;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * The stream on which this node sends to one peer. It reopens itself when it breaks. Owned by the
+ * loop. Messages are dropped while no stream is open or too many bytes wait, because every engine
+ * tolerates loss.
+ */
+final class PeerLink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+
+    /** How long to wait before reopening a broken link: less than an election takes. */
+    private static final long RECONNECT_MILLIS = 100;
+
+    /** How often to measure the round trip to the peer. */
+    private static final long PING_MILLIS = 1_000;
+
+    /** How many bytes may wait for a slow connection: several windows of appended entries. */
+    private static final long WAITING_BYTES_MAX = 16L << 20;
+
+    /**
+     * The size at which a frame is sent, in bytes. One more message must still fit the largest
+     * frame that peers accept.
+     */
+    private static final int FRAME_BYTES = 2 << 20;
+
+    private final NodeId peer;
+    private final Whereabouts places;
+    private final Function<Address, ManagedChannel> dialling;
+    private final LongPredicate isItself;
+    private final EventLoop loop;
+    private final Supplier<Hello> hello;
+    private final PeerDirectory directory;
+    private final Belonging belonging;
+
+    private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
+    private long waitingBytes;
+    private PeerFrame.Builder next = PeerFrame.newBuilder();
+    private long nextBytes;
+    private Optional<Line> line = Optional.empty();
+    private Optional<Stream> stream = Optional.empty();
+    private final Map<Address, String> troubles = new HashMap<>();
+    private boolean isClosed;
+
+    private record Frame(PeerFrame frame, long bytes) {}
+
+    private record Line(Address to, ManagedChannel channel) {}
+
+    /**
+     * @param places where the peer may be; at least one address is known
+     * @param dialling makes a channel to an address
+     * @param isItself whether the peer may have a data directory of this number
+     * @param hello asked for each connection
+     */
+    PeerLink(
+            NodeId peer,
+            Whereabouts places,
+            Function<Address, ManagedChannel> dialling,
+            LongPredicate isItself,
+            EventLoop loop,
+            Supplier<Hello> hello,
+            PeerDirectory directory,
+            Belonging belonging) {
+        this.peer = peer;
+        this.places = places;
+        this.dialling = dialling;
+        this.isItself = isItself;
+        this.loop = loop;
+        this.hello = hello;
+        this.directory = directory;
+        this.belonging = belonging;
+    }
+
+    void open() {
+        if (isClosed) return;
+        Line next = dial(places.next());
+        next.channel().resetConnectBackoff();
+        var opening = new Stream(next.to());
+        stream = Optional.of(opening);
+        PeerGrpc.newStub(next.channel()).exchange(opening);
+        places.patienceMillis()
+                .ifPresent(
+                        patience ->
+                                loop.schedule(
+                                        opening::endUnlessWelcome,
+                                        patience,
+                                        TimeUnit.MILLISECONDS));
+    }
+
+    private Line dial(Address to) {
+        if (line.isPresent() && line.get().to().equals(to)) return line.get();
+        line.ifPresent(before -> before.channel().shutdownNow());
+        var dialled = new Line(to, dialling.apply(to));
+        line = Optional.of(dialled);
+        return dialled;
+    }
+
+    /** The log has an address of the peer. A connection on which the peer has answered stays. */
+    void useLoggedAddress(Address address) {
+        if (places.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
+    }
+
+    /** The peer has named its address. A connection on which it has answered stays. */
+    void isToldAt(Address address) {
+        if (places.toldAt(address)) streamBeside(address).ifPresent(Stream::endUnlessWelcome);
+    }
+
+    /**
+     * The peer has come back at this address. It repeats that in each hello, and only the first one
+     * ends a connection. Otherwise two peers that answer only at their old addresses would end each
+     * other's connections for ever.
+     */
+    void moveTo(Address address) {
+        places.movedTo(address);
+        if (places.toldAt(address)) streamBeside(address).ifPresent(old -> old.end("it has moved"));
+    }
+
+    /** The current stream, if it leads to another address. */
+    private Optional<Stream> streamBeside(Address address) {
+        return stream.filter(open -> !open.to.equals(address));
+    }
+
+    /** Where the peer has answered; empty while it does not. */
+    Optional<Address> foundAt() {
+        return stream.filter(open -> open.isWelcome).map(open -> open.to);
+    }
+
+    /** Adds a message to the next frame. */
+    void add(PeerMessage message, int bytes) {
+        if (!isUp()) return;
+        if (nextBytes + bytes > FRAME_BYTES) flush();
+        next.addMessages(message);
+        nextBytes += bytes;
+    }
+
+    /** Sends the collected messages as one frame. */
+    void flush() {
+        if (next.getMessagesCount() == 0) return;
+        var frame = new Frame(next.build(), nextBytes);
+        next = PeerFrame.newBuilder();
+        nextBytes = 0;
+        if (!isUp()) return;
+        if (waitingBytes + frame.bytes() > WAITING_BYTES_MAX) {
+            directory.listener().dropped(peer);
+            return;
+        }
+        directory.listener().sent(peer, frame.bytes());
+        waiting.add(frame);
+        waitingBytes += frame.bytes();
+        drain();
+    }
+
+    void close() {
+        isClosed = true;
+        directory.connected(peer, false);
+        line.ifPresent(open -> open.channel().shutdownNow());
+    }
+
+    private boolean isUp() {
+        return foundAt().isPresent();
+    }
+
+    private void drain() {
+        if (stream.isEmpty()) return;
+        ClientCallStreamObserver<PeerFrame> requests = stream.get().requests;
+        while (!waiting.isEmpty() && requests.isReady()) {
+            Frame frame = waiting.poll();
+            waitingBytes -= frame.bytes();
+            requests.onNext(frame.frame());
+        }
+    }
+
+    private boolean isCurrent(Stream which) {
+        return stream.isPresent() && stream.get() == which;
+    }
+
+    private void broken(Stream which, String why) {
+        if (!isCurrent(which)) return;
+        boolean isNews = !why.equals(troubles.put(which.to, why));
+        if (!isClosed && isNews) LOG.info("link to {} at {} is down: {}", peer, which.to, why);
+        if (!which.isWelcome && which.to.equals(places.next())) places.missed();
+        stream = Optional.empty();
+        waiting.clear();
+        waitingBytes = 0;
+        next = PeerFrame.newBuilder();
+        nextBytes = 0;
+        directory.connected(peer, false);
+        if (!isClosed) loop.schedule(this::open, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Moves to the loop, because gRPC resolves addresses on its own thread, and reports there that
+     * a name is unknown, for example.
+     */
+    private void onLoop(Runnable heard) {
+        if (loop.inEventLoop()) heard.run();
+        else loop.execute(heard);
+    }
+
+    /** One attempt at a stream. It passes everything that it hears to the loop. */
+    private final class Stream implements ClientResponseObserver<PeerFrame, PeerWelcome> {
+
+        private final Address to;
+        private ClientCallStreamObserver<PeerFrame> requests;
+        private boolean saidHello;
+        private boolean isWelcome;
+        private long lastPing;
+        private long pingedNanos;
+        private boolean isPinging;
+
+        private Stream(Address to) {
+            this.to = to;
+        }
+
+        private void endUnlessWelcome() {
+            if (!isWelcome) end("no answer");
+        }
+
+        private void end(String why) {
+            if (!isCurrent(this)) return;
+            broken(this, why);
+            requests.cancel(why, null);
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<PeerFrame> call) {
+            requests = call;
+            call.setOnReadyHandler(() -> onLoop(this::ready));
+        }
+
+        private void ready() {
+            if (saidHello) {
+                drain();
+                return;
+            }
+            saidHello = true;
+            requests.onNext(PeerFrame.newBuilder().setHello(hello.get()).build());
+        }
+
+        @Override
+        public void onNext(PeerWelcome welcome) {
+            onLoop(
+                    () -> {
+                        if (welcome.getPong() == 0) welcomed(welcome);
+                        else ponged(welcome.getPong());
+                    });
+        }
+
+        private void welcomed(PeerWelcome welcome) {
+            if (!isCurrent(this)) return;
+            if (!isItself.test(welcome.getIncarnation())) {
+                end("the node there has another data directory than " + peer);
+                return;
+            }
+            isWelcome = true;
+            places.found();
+            troubles.clear();
+            directory.announced(peer, welcome.getClientAddress(), welcome.getIncarnation());
+            directory.connected(peer, true);
+            belonging.taken(System.nanoTime(), peer);
+            LOG.info("link to {} at {} is up: version={}", peer, to, welcome.getVersion());
+            ping();
+        }
+
+        /** Sends a ping unless one is still under way. */
+        private void ping() {
+            if (!isCurrent(this)) return;
+            loop.schedule(this::ping, PING_MILLIS, TimeUnit.MILLISECONDS);
+            if (isPinging || !requests.isReady()) return;
+            isPinging = true;
+            pingedNanos = System.nanoTime();
+            requests.onNext(PeerFrame.newBuilder().setPing(++lastPing).build());
+        }
+
+        private void ponged(long pong) {
+            if (!isPinging || pong != lastPing) return;
+            isPinging = false;
+            directory.listener().roundTripTook(peer, System.nanoTime() - pingedNanos);
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            Status status = Status.fromThrowable(cause);
+            String why = String.valueOf(status.getDescription());
+            onLoop(
+                    () -> {
+                        if (Handshake.isLostDisk(why)) belonging.refused(peer);
+                        if (Handshake.isRemoval(why)) belonging.removed(peer);
+                        broken(this, status.getCode() + " " + why);
+                    });
+        }
+
+        @Override
+        public void onCompleted() {
+            onLoop(() -> broken(this, "closed by the peer"));
+        }
+    }
+}

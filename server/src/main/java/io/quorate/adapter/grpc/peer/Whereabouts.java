@@ -1,0 +1,88 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.wire.Address;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Where a peer may be: at its address in the log, where it has moved, or where its hello says it
+ * is. An address only says where to dial. The handshake proves who answers there. Owned by the
+ * loop.
+ */
+final class Whereabouts {
+
+    /**
+     * How long an attempt may take while the peer may be elsewhere too. At the old address there
+     * may be nobody to refuse the connection.
+     */
+    private static final long PATIENCE_MILLIS = 500;
+
+    /** The patience doubles so often at most, for slow networks. */
+    private static final int DOUBLINGS_MAX = 5;
+
+    private Optional<Address> moved = Optional.empty();
+    private Optional<Address> logged = Optional.empty();
+    private Optional<Address> told = Optional.empty();
+    private int turn;
+    private int failures;
+
+    /** The peer has moved here. */
+    void movedTo(Address address) {
+        moved = Optional.of(address);
+        turn = all().indexOf(address);
+    }
+
+    /** The log has this address. Returns whether that is news. */
+    boolean loggedAt(Address address) {
+        if (logged.equals(Optional.of(address))) return false;
+        logged = Optional.of(address);
+        turn = all().indexOf(address);
+        return true;
+    }
+
+    /**
+     * The peer has named this address as its own. Returns whether that is news. A node that listens
+     * on all interfaces may name a loopback address, which is of no use on other machines.
+     */
+    boolean toldAt(Address address) {
+        if (told.equals(Optional.of(address))) return false;
+        if (address.isLoopback() && all().stream().noneMatch(Address::isLoopback)) return false;
+        told = Optional.of(address);
+        turn = all().indexOf(address);
+        return true;
+    }
+
+    private List<Address> all() {
+        return Stream.of(moved, logged, told).flatMap(Optional::stream).distinct().toList();
+    }
+
+    /** Whether nobody knows where the peer may be. */
+    boolean areUnknown() {
+        return all().isEmpty();
+    }
+
+    /** Where to dial next. There must be a known address. */
+    Address next() {
+        List<Address> all = all();
+        return all.get(turn % all.size());
+    }
+
+    /** How long the peer may take to answer there; empty if it can only be there. */
+    Optional<Long> patienceMillis() {
+        if (all().size() == 1) return Optional.empty();
+        return Optional.of(PATIENCE_MILLIS << Math.min(failures / all().size(), DOUBLINGS_MAX));
+    }
+
+    /** The peer has answered. */
+    void found() {
+        failures = 0;
+    }
+
+    /** The peer has not answered there. */
+    void missed() {
+        failures++;
+        turn++;
+    }
+}

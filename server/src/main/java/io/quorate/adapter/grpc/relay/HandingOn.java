@@ -1,0 +1,184 @@
+package io.quorate.adapter.grpc.relay;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.replica.Failure;
+import io.quorate.v1.ClientsGrpc;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Hands calls that only the leader takes on to the leader. So clients can use the cluster through
+ * any member, even if they cannot reach the leader. Clients that look for the leader themselves ask
+ * for a refusal instead. On the loop.
+ */
+public final class HandingOn implements ServerInterceptor {
+
+    private static final Set<String> LEADERS_METHODS =
+            Stream.<MethodDescriptor<?, ?>>of(
+                            KvGrpc.getPutMethod(),
+                            KvGrpc.getDeleteMethod(),
+                            KvGrpc.getTxnMethod(),
+                            KvGrpc.getPipelineMethod(),
+                            KeyspacesGrpc.getCreateMethod(),
+                            KeyspacesGrpc.getAlterMethod(),
+                            KeyspacesGrpc.getDeleteMethod(),
+                            LeasesGrpc.getGrantMethod(),
+                            LeasesGrpc.getKeepAliveMethod(),
+                            LeasesGrpc.getKeepOnceMethod(),
+                            LeasesGrpc.getRevokeMethod(),
+                            LeasesGrpc.getTimeToLiveMethod(),
+                            LocksGrpc.getLockMethod(),
+                            LocksGrpc.getUnlockMethod(),
+                            ElectionsGrpc.getCampaignMethod(),
+                            ElectionsGrpc.getProclaimMethod(),
+                            ElectionsGrpc.getResignMethod(),
+                            ClientsGrpc.getRegisterMethod(),
+                            ClientsGrpc.getKeepAliveMethod(),
+                            ClientsGrpc.getForgetMethod(),
+                            HistoryGrpc.getCompactMethod(),
+                            ClusterGrpc.getAddMembersMethod(),
+                            ClusterGrpc.getRemoveMembersMethod(),
+                            ClusterGrpc.getReplaceMemberMethod(),
+                            ClusterGrpc.getPromoteMembersMethod(),
+                            ClusterGrpc.getUpdateMembersMethod(),
+                            ClusterGrpc.getTransferLeadershipMethod())
+                    .map(MethodDescriptor::getFullMethodName)
+                    .collect(Collectors.toUnmodifiableSet());
+
+    private final EventLoop loop;
+    private final LeaderLine line;
+    private final Failures failures;
+    private final long clusterId;
+    private final Set<Relay<?, ?>> streams = new LinkedHashSet<>();
+    private boolean isStopping;
+
+    public HandingOn(EventLoop loop, LeaderLine line, Failures failures, long clusterId) {
+        this.loop = loop;
+        this.line = line;
+        this.failures = failures;
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (RedirectHeader.isIn(headers) || !LEADERS_METHODS.contains(method)) {
+            return next.startCall(call, headers);
+        }
+        if (line.toLeader().isEmpty()) return next.startCall(call, headers);
+        call.request(1);
+        return new Undecided<>(call, headers, next);
+    }
+
+    /**
+     * Hands on no more calls, and ends each stream after the leader's answers to what it has got. A
+     * stream would otherwise go on until this node cuts it, with writes on their way.
+     */
+    public void stop() {
+        isStopping = true;
+        List.copyOf(streams).forEach(stream -> stream.cutShort(new Failure.ShuttingDown()));
+    }
+
+    /** A call that this node keeps or hands on when its first message has come. */
+    private final class Undecided<Q, A> extends ServerCall.Listener<Q> {
+
+        private final ServerCall<Q, A> call;
+        private final Metadata headers;
+        private final ServerCallHandler<Q, A> here;
+        private Optional<ServerCall.Listener<Q>> decided = Optional.empty();
+
+        Undecided(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> here) {
+            this.call = call;
+            this.headers = headers;
+            this.here = here;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (decided.isEmpty()) decided = Optional.of(decide(message));
+            decided.get().onMessage(message);
+        }
+
+        private ServerCall.Listener<Q> decide(Q first) {
+            if (isStopping || onlyReads(first)) return keep();
+            Optional<LeaderLine.Way> leader = line.toLeader();
+            if (leader.isEmpty()) return keep();
+            var relay = new Relay<>(loop, call, leader.get(), failures, clusterId);
+            if (!relay.isUnary()) streams.add(relay);
+            return relay;
+        }
+
+        private ServerCall.Listener<Q> keep() {
+            return here.startCall(new AskedOnce<>(call), headers);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (decided.isEmpty()) decided = Optional.of(keep());
+            decided.get().onHalfClose();
+        }
+
+        @Override
+        public void onReady() {
+            decided.ifPresent(ServerCall.Listener::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            decided.ifPresent(streams::remove);
+            decided.ifPresent(ServerCall.Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            decided.ifPresent(streams::remove);
+            decided.ifPresent(ServerCall.Listener::onComplete);
+        }
+    }
+
+    /** Any member serves the gets of a pipeline, even one that cannot reach the leader. */
+    private static boolean onlyReads(Object first) {
+        return first instanceof PipelineRequest batch
+                && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);
+    }
+
+    /** A call whose first message was asked for before its handler asks. */
+    private static final class AskedOnce<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private int ahead = 1;
+
+        AskedOnce(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void request(int messages) {
+            int more = messages - ahead;
+            ahead = 0;
+            if (more > 0) super.request(more);
+        }
+    }
+}

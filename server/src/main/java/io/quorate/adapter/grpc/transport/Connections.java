@@ -1,0 +1,69 @@
+package io.quorate.adapter.grpc.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Limits the connections of one listener. Each costs a file descriptor, and the store must always
+ * find a free one. A connection beyond the limit is closed at once. Owned by the loop, but any
+ * thread may read the figures.
+ */
+public final class Connections extends ChannelInboundHandlerAdapter {
+
+    private final int connectionsMax;
+    private final Consumer<ChannelPipeline> prepare;
+    private final Set<Channel> open = new LinkedHashSet<>();
+    private volatile int count;
+    private volatile long refused;
+
+    /**
+     * @param prepare adds this node's own handlers to a new connection
+     */
+    public Connections(int connectionsMax, Consumer<ChannelPipeline> prepare) {
+        this.connectionsMax = connectionsMax;
+        this.prepare = prepare;
+    }
+
+    /** The number of open connections. */
+    public int count() {
+        return count;
+    }
+
+    /** The number of connections that were closed at once. */
+    public long refused() {
+        return refused;
+    }
+
+    /** The open connections. */
+    public List<Channel> open() {
+        return List.copyOf(open);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        if (!(accepted instanceof Channel connection)) {
+            context.fireChannelRead(accepted);
+        } else if (open.size() >= connectionsMax) {
+            refused = refused + 1;
+            connection.unsafe().closeForcibly();
+        } else {
+            open.add(connection);
+            count = open.size();
+            connection.closeFuture().addListener(_ -> closed(connection));
+            prepare.accept(connection.pipeline());
+            context.fireChannelRead(accepted);
+        }
+    }
+
+    private void closed(Channel connection) {
+        open.remove(connection);
+        count = open.size();
+    }
+}

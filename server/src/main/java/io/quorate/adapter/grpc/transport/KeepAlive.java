@@ -1,0 +1,41 @@
+package io.quorate.adapter.grpc.transport;
+
+import io.grpc.netty.NettyServerBuilder;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How a server and its clients find out whether the other end of a silent connection is still
+ * there. Otherwise the connections of vanished machines would keep their file descriptors, watches
+ * and answers.
+ *
+ * @param silence if a client or a member has been silent for this long, the server asks
+ * @param answer how long the server then waits for an answer before it closes the connection
+ * @param between how often a client may ask, even without an open call
+ */
+public record KeepAlive(Duration silence, Duration answer, Duration between) {
+
+    public static final KeepAlive USUAL =
+            new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
+
+    /**
+     * An overloaded member reads its clients in turn, so an answer can lie unread for a long time.
+     * gRPC does not know that. So it only asks, and {@link Silence} closes the connection.
+     */
+    public static final KeepAlive OF_CLIENTS =
+            new KeepAlive(USUAL.silence, Duration.ofDays(1), USUAL.between);
+
+    /**
+     * A member opens its stream at once and keeps it open. A connection without one is closed after
+     * this time, because it takes the place of a member.
+     */
+    public static final long PEER_IDLE_SECONDS_MAX = 10;
+
+    public NettyServerBuilder on(NettyServerBuilder server) {
+        return server.keepAliveTime(silence.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(answer.toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveTime(between.toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveWithoutCalls(true);
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.adapter.grpc.watch;
+
+import io.quorate.adapter.grpc.call.WireKeys;
+import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.ChangeId;
+import io.quorate.core.state.KeyEvent;
+import io.quorate.v1.Event;
+import io.quorate.v1.KeyValue;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The wire form of events. Watches of the same key get the same event one after the other, so it is
+ * encoded only once if little else comes in between. On the loop.
+ */
+final class WireEvents {
+
+    /** The limit on the kept events, in bytes of keys and values. */
+    private static final int KEPT_BYTES_MAX = 4 << 20;
+
+    private record Shown(ChangeId change, boolean hasPrevious) {}
+
+    private record Made(KeyEvent from, Event event) {}
+
+    private final Map<Shown, Made> made = new HashMap<>();
+    private long bytes;
+
+    Event of(KeyEvent event) {
+        var shown = new Shown(event.change(), event.previous().isPresent());
+        Made before = made.get(shown);
+        if (before != null && before.from().equals(event)) return before.event();
+        bytes += event.bytes();
+        if (bytes > KEPT_BYTES_MAX) {
+            made.clear();
+            bytes = event.bytes();
+        }
+        var now = new Made(event, make(event));
+        made.put(shown, now);
+        return now.event();
+    }
+
+    private static Event make(KeyEvent event) {
+        var key = Payloads.toWire(event.key());
+        var onWire = Event.newBuilder();
+        event.previous().ifPresent(ended -> onWire.setPrevious(WireKeys.keyValue(key, ended)));
+        Optional<Version> version = event.version();
+        if (version.isPresent()) {
+            return onWire.setType(Event.Type.PUT)
+                    .setKv(WireKeys.keyValue(key, version.get()))
+                    .build();
+        }
+        return onWire.setType(Event.Type.DELETE)
+                .setKv(KeyValue.newBuilder().setKey(key).setModRevision(event.change().revision()))
+                .build();
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.adapter.grpc.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Objection;
+import io.quorate.core.session.Floor;
+import io.quorate.replica.Standing;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Fence;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RequestContext;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+/** What a request says is judged before it becomes a command: a wrong one is its caller's fault. */
+final class KvRequestsTest {
+
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final long OVER = Long.MIN_VALUE;
+
+    private final KvRequests requests =
+            new KvRequests(
+                    new KeyspaceNames(_ -> {}, new Failures(new PeerDirectory()), _ -> none()),
+                    new Headers(
+                            new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft")));
+
+    private static Optional<io.quorate.core.command.Keyspace> none() {
+        return Optional.empty();
+    }
+
+    @Test
+    void numbersOverTheirBoundsAreInvalidInNumberedWritesToo() {
+        var numbered =
+                RequestContext.newBuilder().setClientId(1).setSequence(1).setLowestUnanswered(1);
+        assertInvalid(put(numbered).setLease(OVER));
+        assertInvalid(put(numbered).setTtlMs(OVER));
+        assertInvalid(put(numbered).setKey(ByteString.EMPTY));
+        assertInvalid(put(numbered.setFence(fence().setCreateRevision(OVER))));
+        assertInvalid(put(numbered.setFence(fence().setCreateRevision(0))));
+        assertInvalid(put(numbered.clearFence().setSequence(OVER)));
+        assertInvalid(put(numbered.setSequence(1).setLowestUnanswered(OVER)));
+        assertInvalid(put(numbered.setLowestUnanswered(1).setClientId(OVER)));
+    }
+
+    /** A session would not see the write else that it was told is done. */
+    @Test
+    void anErrorThatSaysDoneHasAReceipt() {
+        var write = requests.put(1, put(RequestContext.newBuilder()).build());
+        var standing = new Standing(3, new Floor(2, 17));
+        var done = write.refusal(new Objection.AnswerNotKept(), standing, CallListener.NOBODY);
+        ErrorDetail detail = PipelineFailures.of(done).getDetail();
+        assertEquals(OperationOutcome.DONE, detail.getOutcome());
+        assertEquals(17, detail.getReceipt().getRevision());
+        assertEquals(2, detail.getReceipt().getEpoch());
+        var notDone = write.refusal(new Objection.UnknownLease(1), standing, CallListener.NOBODY);
+        assertEquals(false, PipelineFailures.of(notDone).getDetail().hasReceipt());
+    }
+
+    private static Fence.Builder fence() {
+        return Fence.newBuilder().setKey(KEY).setKeyspace("nowhere");
+    }
+
+    private static PutRequest.Builder put(RequestContext.Builder context) {
+        return PutRequest.newBuilder().setKey(KEY).setContext(context);
+    }
+
+    private void assertInvalid(PutRequest.Builder request) {
+        var refused =
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> requests.put(1, request.build()),
+                        request::toString);
+        assertEquals(ErrorReason.INVALID, PipelineFailures.of(refused).getDetail().getReason());
+    }
+}

@@ -1,0 +1,143 @@
+package io.quorate.adapter.grpc.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.PipelineTurns;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.core.NodeId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.Failure;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RequestContext;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/** What streams take of the memory that all calls share, also those whose clients are gone. */
+final class PipelineMemoryTest {
+
+    private static final int VALUE_BYTES = 100_000;
+
+    private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
+    private final PipelineTurns turns = new PipelineTurns();
+    private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
+    private final Pipelines pipelines = pipelines();
+
+    private Pipelines pipelines() {
+        var state = new KeyValueMachine(new MemoryStore());
+        turns.drive(state);
+        var headers =
+                new Headers(new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft"));
+        var failures = new Failures(new PeerDirectory());
+        var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
+        var reads = new ViewReads(names, headers, failures, loop::add, memory.answers());
+        return new Pipelines(
+                loop::add,
+                turns,
+                names,
+                headers,
+                failures,
+                new PastGets(reads),
+                CallListener.NOBODY,
+                memory);
+    }
+
+    @Test
+    void nothingIsKeptOfWhatWasAnswered() {
+        var client = new PipelineClient(pipelines);
+        client.sends(put(), put(), get(), getFirst());
+        goOn();
+        assertEquals(4, client.results().size());
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void aWriteTakesMemoryUntilItIsDoneThoughItsClientIsGone() {
+        var client = new PipelineClient(pipelines);
+        client.sends(put(), get(), put());
+        leave(client);
+        assertTrue(memory.requests().held() > VALUE_BYTES);
+        assertTrue(memory.requests().held() < 2 * VALUE_BYTES, "the second put is not begun");
+        goOn();
+        assertNothingIsHeld();
+    }
+
+    @Test
+    void whatIsDoneForAClientThatIsGoneIsNotKept() {
+        var client = new PipelineClient(pipelines);
+        client.sends(put());
+        goOn();
+        client.sends(getFirst(), getFirst());
+        turns.turn();
+        leave(client);
+        goOn();
+        client = new PipelineClient(pipelines);
+        client.sends(put());
+        leave(client);
+        turns.failure = Optional.of(new Failure.Overloaded("log"));
+        goOn();
+        assertNothingIsHeld();
+    }
+
+    private static void leave(PipelineClient client) {
+        client.isCancelled = true;
+        client.onCancel.run();
+    }
+
+    private void assertNothingIsHeld() {
+        assertEquals(0, memory.requests().held());
+        assertEquals(0, memory.answers().held());
+    }
+
+    private void goOn() {
+        do {
+            for (Runnable task = loop.poll(); task != null; task = loop.poll()) task.run();
+            turns.turn();
+        } while (!loop.isEmpty() || !turns.waiting.isEmpty());
+    }
+
+    private static PipelineOperation put() {
+        return PipelineOperation.newBuilder()
+                .setPut(
+                        PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8("k"))
+                                .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
+                                .setReturnPrevious(true))
+                .build();
+    }
+
+    private static PipelineOperation get() {
+        return get(RequestContext.getDefaultInstance());
+    }
+
+    private static PipelineOperation getFirst() {
+        return get(
+                RequestContext.newBuilder()
+                        .setLevel(ConsistencyLevel.AT_REVISION)
+                        .setAtRevision(1)
+                        .build());
+    }
+
+    private static PipelineOperation get(RequestContext context) {
+        var key = ByteString.copyFromUtf8("k");
+        return PipelineOperation.newBuilder()
+                .setGet(GetRequest.newBuilder().setKey(key).setContext(context))
+                .build();
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorate.adapter.grpc.lock;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Objections;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.core.command.Objection;
+import io.quorate.replica.Failure;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.OperationOutcome;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What whoever waits in a queue is told when it cannot wait on. */
+final class TakenPlaceTest {
+
+    private final List<Throwable> told = new ArrayList<>();
+    private final TakenPlace place =
+            new TakenPlace(
+                    new StreamObserver<String>() {
+                        @Override
+                        public void onNext(String none) {
+                            throw new AssertionError(none);
+                        }
+
+                        @Override
+                        public void onError(Throwable why) {
+                            told.add(why);
+                        }
+
+                        @Override
+                        public void onCompleted() {
+                            throw new AssertionError("nothing is answered");
+                        }
+                    });
+
+    @Test
+    void aPlaceThatStaysIsNotCalledNotDone() {
+        var failures = new Failures(new PeerDirectory());
+        place.onError(failures.of(new Failure.NotLeader(Optional.empty())));
+        var failure = Failures.rpc((StatusRuntimeException) told.getFirst());
+        assertEquals(ErrorReason.NO_LEADER, Failures.detail(failure).getReason());
+        assertEquals(OperationOutcome.UNKNOWN, Failures.detail(failure).getOutcome());
+        assertEquals(
+                "this member knows no leader; its place in the queue stays as long as its lease",
+                failure.getMessage());
+    }
+
+    @Test
+    void aPlaceThatIsGoneIsLost() {
+        place.onError(Objections.status(new Objection.StaleFence(7, 0)));
+        var failure = Failures.rpc((StatusRuntimeException) told.getFirst());
+        assertEquals(OperationOutcome.NOT_DONE, Failures.detail(failure).getOutcome());
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorate.adapter.grpc.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.transport.OneLoop;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Arrivals;
+import io.quorate.replica.Belonging;
+import io.quorate.replica.Footing;
+import io.quorate.replica.ReplicaStatus;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The members of a log, as it may hold them: an earlier version let in whom nobody can dial. */
+class GrpcPeersTest {
+
+    /** Nobody says hello, and this node does not lead. */
+    private static final class Deaf implements Arrivals {
+
+        @Override
+        public void post(Arrival arrival) {
+            throw new AssertionError(arrival.toString());
+        }
+
+        @Override
+        public ReplicaStatus status() {
+            throw new AssertionError("nobody said hello");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aMemberThatNobodyCanDialIsLeftAloneAndTheOthersAreDialled() throws InterruptedException {
+        var oneLoop = new OneLoop();
+        EventLoop loop = oneLoop.loop;
+        var self = new Identity(1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft");
+        var peers =
+                new GrpcPeers(
+                        loop,
+                        self,
+                        new Deaf(),
+                        () -> 2,
+                        new RaftCodec(),
+                        (_, _) -> Optional.empty(),
+                        new Belonging(self.node(), new Footing.Sure(), Members.NONE, 0, _ -> {}),
+                        PeerListener.NOBODY,
+                        new TreeMap<>());
+        var members = new TreeMap<NodeId, String>();
+        members.put(new NodeId("n1"), "127.0.0.1:2");
+        members.put(new NodeId("n2"), "kv_2:7201");
+        members.put(new NodeId("n3"), "[::1]:1");
+        members.put(new NodeId("n4"), "%zz:-1");
+        members.put(new NodeId("n5"), "");
+        try {
+            var linked =
+                    loop.submit(
+                                    () -> {
+                                        peers.connect(Members.ofVoters(members));
+                                        peers.met(new NodeId("n6"), "kv_6:7201");
+                                        peers.met(new NodeId("n7"), "[::1]:1");
+                                        return peers.linked();
+                                    })
+                            .sync()
+                            .getNow();
+            assertEquals("[n3, n7]", linked.toString());
+        } finally {
+            loop.submit(peers::close).sync();
+            oneLoop.close();
+        }
+    }
+}

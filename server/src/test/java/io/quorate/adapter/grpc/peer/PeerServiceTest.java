@@ -1,0 +1,172 @@
+package io.quorate.adapter.grpc.peer;
+
+import static io.quorate.replica.Underway.NOTHING;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.transport.FakeCall;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Members;
+import io.quorate.peer.v1.PeerFrame;
+import io.quorate.peer.v1.PeerMessage;
+import io.quorate.peer.v1.PeerWelcome;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Arrivals;
+import io.quorate.replica.Belonging;
+import io.quorate.replica.Footing;
+import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.history.HistoryStatus;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The streams on which n2 sends to n1. */
+final class PeerServiceTest {
+
+    private static final NodeId N1 = new NodeId("n1");
+    private static final NodeId N2 = new NodeId("n2");
+
+    /** What the replica hears, but for the hellos. */
+    private final List<Arrival> heard = new ArrayList<>();
+
+    private final PeerService service =
+            new PeerService(peers(N1, 11, new Footing.Sure()), new Replica());
+    private final FakeCall<PeerWelcome> call = new FakeCall<>();
+    private final StreamObserver<PeerFrame> stream = service.exchange(call);
+
+    private final class Replica implements Arrivals {
+        @Override
+        public void post(Arrival arrival) {
+            if (!(arrival instanceof Arrival.Met)) heard.add(arrival);
+        }
+
+        @Override
+        public ReplicaStatus status() {
+            throw new AssertionError("nobody asks");
+        }
+    }
+
+    private record Known(ReplicaStatus status) implements Arrivals {
+        @Override
+        public void post(Arrival arrival) {
+            throw new AssertionError("nobody leads: " + arrival);
+        }
+    }
+
+    private static GrpcPeers peers(NodeId self, long incarnation, Footing footing) {
+        var status =
+                new EngineStatus(
+                        EngineStatus.Role.FOLLOWER,
+                        1,
+                        Optional.empty(),
+                        0,
+                        0,
+                        new TreeMap<>(),
+                        Members.NONE);
+        return new GrpcPeers(
+                new EmbeddedChannel().eventLoop(),
+                new Identity(7, self, incarnation, "h:1", "", "", "raft"),
+                new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NOTHING)),
+                () -> ClusterVersion.NEWEST,
+                new RaftCodec(),
+                (_, _) -> Optional.empty(),
+                new Belonging(self, footing, Members.NONE, 0, _ -> {}),
+                PeerListener.NOBODY,
+                new TreeMap<>());
+    }
+
+    private static PeerFrame hello() {
+        Handshake atN2 = peers(N2, 22, new Footing.Sure()).handshake();
+        return PeerFrame.newBuilder().setHello(atN2.helloTo(N1)).build();
+    }
+
+    private static PeerFrame malformed() {
+        return PeerFrame.newBuilder().addMessages(PeerMessage.getDefaultInstance()).build();
+    }
+
+    private static PeerFrame ping(long number) {
+        return PeerFrame.newBuilder().setPing(number).build();
+    }
+
+    @Test
+    void aPeerWhoseStreamBreaksOrEndsIsSaidToBeGoneOnce() {
+        stream.onNext(hello());
+        assertEquals(List.of(), heard);
+        stream.onError(Status.CANCELLED.asRuntimeException());
+        stream.onError(Status.CANCELLED.asRuntimeException());
+        assertEquals(List.of(new Arrival.PeerClosed(N2)), heard);
+
+        var next = new FakeCall<PeerWelcome>();
+        StreamObserver<PeerFrame> again = service.exchange(next);
+        again.onNext(hello());
+        again.onCompleted();
+        assertTrue(next.isCompleted);
+        assertEquals(2, heard.size());
+    }
+
+    /** It came back before the end of its last connection was noticed. */
+    @Test
+    void aPeerThatComesBackIsNotGoneWhenItsFormerStreamEnds() {
+        stream.onNext(hello());
+        var next = new FakeCall<PeerWelcome>();
+        service.exchange(next).onNext(hello());
+        assertEquals(Status.Code.ABORTED, call.failure.orElseThrow().getCode());
+        stream.onNext(malformed());
+        stream.onError(Status.CANCELLED.asRuntimeException());
+        assertEquals(List.of(), heard);
+        assertEquals(1, next.answers.size());
+    }
+
+    @Test
+    void aStreamWithAMessageThatNobodyUnderstandsEndsAndItsPeerIsGone() {
+        stream.onNext(hello());
+        stream.onNext(malformed());
+        assertEquals(Status.Code.INVALID_ARGUMENT, call.failure.orElseThrow().getCode());
+        assertEquals(List.of(new Arrival.PeerClosed(N2)), heard);
+        stream.onNext(ping(1));
+        assertEquals(1, call.answers.size());
+    }
+
+    @Test
+    void nobodyIsHeardBeforeAHello() {
+        stream.onNext(malformed());
+        assertEquals(Status.Code.INVALID_ARGUMENT, call.failure.orElseThrow().getCode());
+        stream.onNext(hello());
+        assertEquals(List.of(), heard);
+        assertEquals(List.of(), call.answers);
+    }
+
+    /** Otherwise the answers to a peer that reads nothing would fill the memory. */
+    @Test
+    void pingsAreAnsweredAsLongAsSomebodyReads() {
+        stream.onNext(hello());
+        stream.onNext(ping(1));
+        call.stopReading();
+        stream.onNext(ping(2));
+        call.readOn();
+        stream.onNext(ping(3));
+        assertEquals(List.of(0L, 1L, 3L), call.answers.stream().map(PeerWelcome::getPong).toList());
+    }
+
+    /** Not even what would end the stream of a node that does. */
+    @Test
+    void aNodeThatLostItsDiskHearsNoMessages() {
+        var shut = new PeerService(peers(N1, 12, new Footing.Refused(N2)), new Replica());
+        StreamObserver<PeerFrame> unheard = shut.exchange(call);
+        unheard.onNext(hello());
+        unheard.onNext(malformed());
+        assertEquals(Optional.empty(), call.failure);
+        assertEquals(List.of(), heard);
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.adapter.grpc.transport;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A call whose client reads, waits and leaves when the test says so. */
+public final class FakeCall<T> extends ServerCallStreamObserver<T> {
+
+    public final List<T> answers = new ArrayList<>();
+    public Optional<Status> failure = Optional.empty();
+    public boolean isCompleted;
+    public int requested;
+    private boolean isReady = true;
+    private boolean isCancelled;
+    private Runnable onReady = () -> {};
+    private Runnable onCancel = () -> {};
+
+    /** The client reads no further. */
+    public void stopReading() {
+        isReady = false;
+    }
+
+    public void readOn() {
+        isReady = true;
+        onReady.run();
+    }
+
+    public void cancel() {
+        isCancelled = true;
+        onCancel.run();
+    }
+
+    @Override
+    public void onNext(T answer) {
+        requireOpen();
+        answers.add(answer);
+    }
+
+    @Override
+    public void onError(Throwable why) {
+        requireOpen();
+        failure = Optional.of(Status.fromThrowable(why));
+    }
+
+    @Override
+    public void onCompleted() {
+        requireOpen();
+        isCompleted = true;
+    }
+
+    /** As gRPC's own observer does. */
+    private void requireOpen() {
+        if (failure.isPresent() || isCompleted) throw new IllegalStateException("the call is over");
+    }
+
+    @Override
+    public boolean isReady() {
+        return isReady;
+    }
+
+    @Override
+    public void setOnReadyHandler(Runnable handler) {
+        onReady = handler;
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    @Override
+    public void setOnCancelHandler(Runnable handler) {
+        onCancel = handler;
+    }
+
+    @Override
+    public void request(int count) {
+        requested += count;
+    }
+
+    @Override
+    public void disableAutoRequest() {}
+
+    @Override
+    public void disableAutoInboundFlowControl() {}
+
+    @Override
+    public void setCompression(String compression) {}
+
+    @Override
+    public void setMessageCompression(boolean enable) {}
+}
