@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 /** Draws commands of every kind, over few keys in few keyspaces, so that they meet. */
 public final class RandomCommands {
 
-    public static final int[] KEYSPACES = {1, 2, 0xFE, 0xFF, 0x100, Integer.MAX_VALUE};
+    public static final List<Integer> KEYSPACES =
+            List.of(1, 2, 0xFE, 0xFF, 0x100, Integer.MAX_VALUE);
     private static final byte[] LETTERS = {0, 1, 'a', 'b', (byte) 0xFE, (byte) 0xFF};
 
     private final SplittableRandom random;
@@ -22,7 +23,7 @@ public final class RandomCommands {
      * @param revision one that compares may ask for
      */
     public RandomCommands(SplittableRandom random, LongSupplier revision) {
-        this(random, revision, 1 + random.nextInt(KEYSPACES.length));
+        this(random, revision, 1 + random.nextInt(KEYSPACES.size()));
     }
 
     /**
@@ -53,7 +54,7 @@ public final class RandomCommands {
     }
 
     public int anyKeyspace() {
-        return KEYSPACES[random.nextInt(keyspaces)];
+        return KEYSPACES.get(random.nextInt(keyspaces));
     }
 
     public Bytes anyKey() {

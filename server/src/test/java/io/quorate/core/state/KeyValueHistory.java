@@ -54,7 +54,7 @@ final class KeyValueHistory {
         this.store = store;
         this.faults = faults;
         this.commands = new RandomCommands(random, model::revision);
-        MadeKeyspaces.in(store, RandomCommands.KEYSPACES);
+        MadeKeyspaces.in(store, RandomCommands.KEYSPACES.stream().mapToInt(id -> id).toArray());
         restart();
     }
 
@@ -225,7 +225,7 @@ final class KeyValueHistory {
             assertEquals(model.revision(), view.revision());
             assertEquals(machine.applied(), view.applied());
             for (int i = 0; i < commands.keyspaces(); i++) {
-                int keyspace = RandomCommands.KEYSPACES[i];
+                int keyspace = RandomCommands.KEYSPACES.get(i);
                 compareUsage(keyspace);
                 for (Bytes key : commands.knownKeys())
                     compareKey(view, new KeyValueModel.Place(keyspace, key));
