@@ -79,7 +79,7 @@ final class KvExceptionTest extends ClientCases {
         assertTrue(KvException.notDone(Reason.NO_LEADER, "").isRetryable());
         assertFalse(KvException.invalid("a key").isRetryable());
         KvClient client = client(Duration.ofMillis(300), cluster.addresses());
-        client.get(KEY);
+        client.with(client.options().withTimeout(Duration.ofSeconds(20))).get(KEY);
         cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
         var lost = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertFalse(lost.isRetryable());
