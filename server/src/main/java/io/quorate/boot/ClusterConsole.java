@@ -1,10 +1,10 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.OwnClient;
-import io.quorate.adapter.grpc.OwnClient.Member;
-import io.quorate.adapter.grpc.OwnClient.Peer;
-import io.quorate.adapter.grpc.OwnKeys;
-import io.quorate.adapter.grpc.OwnWrites;
+import io.quorate.adapter.grpc.asking.OwnClient;
+import io.quorate.adapter.grpc.asking.OwnClient.Member;
+import io.quorate.adapter.grpc.asking.OwnClient.Peer;
+import io.quorate.adapter.grpc.asking.OwnKeys;
+import io.quorate.adapter.grpc.asking.OwnWrites;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.metrics.Load;
@@ -34,11 +34,11 @@ final class ClusterConsole implements Console {
 
     ClusterConsole(KvdConfig config, OwnClient client, NodeMetrics metrics, Happenings happenings) {
         this.self = config.id();
-        this.clusterId = "%016x".formatted(config.clusterId());
+        this.clusterId = "%016x".formatted(config.cluster().id());
         this.version = Version.current();
         this.client = client;
         this.writes = new OwnWrites(client);
-        this.takesChanges = config.consoleWrites() == KvdConfig.ConsoleWrites.ON;
+        this.takesChanges = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
         this.browser = new KeyBrowser(new OwnKeys(client));
         this.metrics = metrics;
         this.happenings = happenings;

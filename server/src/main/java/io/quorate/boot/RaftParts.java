@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.PeerCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Recovered;
@@ -28,9 +28,11 @@ final class RaftParts {
 
     private static RaftConfig raftConfig(KvdConfig config) {
         return RaftConfig.defaults()
-                .withTimes(config.electionTimeout().toNanos(), config.heartbeat().toNanos())
+                .withTimes(
+                        config.consensus().electionTimeout().toNanos(),
+                        config.consensus().heartbeat().toNanos())
                 .with(
-                        switch (config.leaderLease()) {
+                        switch (config.consensus().leaderLease()) {
                             case ON -> ReadLease.ON;
                             case OFF -> ReadLease.OFF;
                         });

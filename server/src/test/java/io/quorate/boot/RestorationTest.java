@@ -13,16 +13,16 @@ import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.CommandCodec;
-import io.quorate.core.state.Digest;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Version;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateShelf;
 
@@ -146,9 +146,9 @@ class RestorationTest {
     void theClusterIsAnotherThanTheOneOfTheSameSettingsAndTheSameForWhoeverHasTheFile()
             throws Exception {
         KvdConfig restored = ItsCluster.of(restoring("n1"));
-        assertNotEquals(ItsCluster.of(config("plain")).clusterId(), restored.clusterId());
-        assertEquals(restored.clusterId(), ItsCluster.of(restoring("elsewhere")).clusterId());
-        assertEquals(restored.clusterId(), ItsCluster.of(config("n1")).clusterId(), "later");
+        assertNotEquals(ItsCluster.of(config("plain")).cluster().id(), restored.cluster().id());
+        assertEquals(restored.cluster().id(), ItsCluster.of(restoring("elsewhere")).cluster().id());
+        assertEquals(restored.cluster().id(), ItsCluster.of(config("n1")).cluster().id(), "later");
     }
 
     @Test
@@ -158,7 +158,7 @@ class RestorationTest {
         storage.journal().close();
         storage.close();
         assertRefused(restoring("n1"), "already holds a node's data");
-        assertEquals(plain.clusterId(), ItsCluster.of(config("n1")).clusterId());
+        assertEquals(plain.cluster().id(), ItsCluster.of(config("n1")).cluster().id());
     }
 
     @Test

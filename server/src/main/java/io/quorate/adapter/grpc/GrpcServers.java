@@ -8,9 +8,40 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.CallTracing;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.MeantForHere;
+import io.quorate.adapter.grpc.kv.KvService;
+import io.quorate.adapter.grpc.kv.PastGets;
+import io.quorate.adapter.grpc.kv.Pipelines;
+import io.quorate.adapter.grpc.kv.RangeReads;
+import io.quorate.adapter.grpc.lock.ElectionsService;
+import io.quorate.adapter.grpc.lock.Locking;
+import io.quorate.adapter.grpc.lock.LocksService;
+import io.quorate.adapter.grpc.memory.Bounding;
+import io.quorate.adapter.grpc.memory.CallFigures;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.memory.UnreadAnswers;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.peer.PeerService;
+import io.quorate.adapter.grpc.relay.HandingOn;
+import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.transport.Connections;
+import io.quorate.adapter.grpc.transport.Gathering;
+import io.quorate.adapter.grpc.transport.KeepAlive;
+import io.quorate.adapter.grpc.transport.ReadsInTurn;
+import io.quorate.adapter.grpc.transport.Silence;
+import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.watch.WatchService;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Limits;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.Limits;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.watch.WatchHub;
 
@@ -37,12 +68,6 @@ public final class GrpcServers {
      * and as many for the calls that members hand on.
      */
     private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
-
-    /**
-     * A member opens its stream at once and keeps it open. A connection without one is closed after
-     * this time, because it takes the place of a member.
-     */
-    static final long PEER_IDLE_SECONDS_MAX = 10;
 
     private static final int METADATA_BYTES_MAX = 8 << 10;
 
@@ -191,7 +216,7 @@ public final class GrpcServers {
         }
         NettyServerBuilder ofPeers =
                 builder(peerListen, peerConnections, KeepAlive.USUAL)
-                        .maxConnectionIdle(PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
                         .addService(fromPeers);

@@ -1,9 +1,12 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompactResponse;

@@ -1,12 +1,21 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
-import io.quorate.core.state.Keyspace;
-import io.quorate.core.state.KeyspaceLimits;
-import io.quorate.core.state.Keyspaces;
-import io.quorate.core.state.Outcome;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
 import io.quorate.replica.Standing;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceRequest;

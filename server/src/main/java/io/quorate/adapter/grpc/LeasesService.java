@@ -2,10 +2,14 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Command;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.Outcome;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Failure;

@@ -2,7 +2,13 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
 
@@ -102,7 +108,12 @@ public final class KeyValueView implements AutoCloseable {
     /** The same with a filter or another order. */
     public RangeCursor rangeAt(
             int keyspace, Bytes start, Bytes endOrEmpty, long at, Selection selection) {
-        return new RangeCursor(selection.of(keysAt(keyspace, start, endOrEmpty, at)));
+        RangeCursor.Keys keys = keysAt(keyspace, start, endOrEmpty, at);
+        if (!selection.filter().equals(Selection.Filter.ALL)) {
+            keys = new FilteredKeys(keys, selection.filter(), selection.isWanted());
+        }
+        if (selection.order().isSorted()) keys = SortedKeys.of(keys, selection);
+        return new RangeCursor(keys);
     }
 
     private RangeCursor.Keys keysAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {

@@ -1,6 +1,16 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rules;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +35,7 @@ final class LeaseTable implements StateTable {
      * put creates the lease, and it ends with the key or with the key's next put. The id contains
      * the entry's index, so no id comes twice.
      */
-    static final long OF_ONE_KEY_MIN = 1L << 62;
+    static final long OF_ONE_KEY_MIN = Limits.LEASE_ID_MAX + 1;
 
     /**
      * The odd number nearest to 2^64 divided by the golden ratio. Multiples of it visit all

@@ -4,8 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.RandomCommands;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.StoreBatch;
 
 import org.junit.jupiter.api.Test;
 
@@ -171,13 +177,11 @@ class ChangeFeedTest {
         return commands;
     }
 
-    /** No transaction changes a key twice: {@link TxnLimits} refuse it. */
+    /** No transaction changes a key twice: the limits refuse it. */
     private static Command allowed(RandomCommands commands, SplittableRandom random) {
         while (true) {
             Command command = commands.any(random.nextInt(3));
-            boolean isAllowed =
-                    !(command instanceof Command.Txn txn) || new ChangedKeys().twice(txn).isEmpty();
-            if (isAllowed) return command;
+            if (!RandomCommands.changesAKeyTwice(command)) return command;
         }
     }
 

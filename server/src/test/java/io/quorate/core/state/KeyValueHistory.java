@@ -4,8 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.RandomCommands;
+import io.quorate.core.command.Usage;
+import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +54,7 @@ final class KeyValueHistory {
         this.store = store;
         this.faults = faults;
         this.commands = new RandomCommands(random, model::revision);
-        MadeKeyspaces.in(store, RandomCommands.KEYSPACES);
+        MadeKeyspaces.in(store, RandomCommands.KEYSPACES.stream().mapToInt(id -> id).toArray());
         restart();
     }
 
@@ -212,7 +225,7 @@ final class KeyValueHistory {
             assertEquals(model.revision(), view.revision());
             assertEquals(machine.applied(), view.applied());
             for (int i = 0; i < commands.keyspaces(); i++) {
-                int keyspace = RandomCommands.KEYSPACES[i];
+                int keyspace = RandomCommands.KEYSPACES.get(i);
                 compareUsage(keyspace);
                 for (Bytes key : commands.knownKeys())
                     compareKey(view, new KeyValueModel.Place(keyspace, key));

@@ -1,13 +1,13 @@
 package io.quorate.adapter.grpc.digest;
 
-import io.quorate.adapter.grpc.MalformedMessage;
-import io.quorate.adapter.grpc.Payloads;
-import io.quorate.adapter.grpc.PeerCodec;
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.state.Digest;
-import io.quorate.core.state.DigestReport.Said;
 import io.quorate.peer.v1.DigestSum;
 import io.quorate.replica.digest.DigestMessage;
 
