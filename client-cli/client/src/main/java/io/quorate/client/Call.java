@@ -165,12 +165,12 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     private void send(long nowNanos, Endpoint to) {
         waitNoMore();
-        Link link = core.link(to, nowNanos);
+        Link link = core.links(to).forCalls(nowNanos);
         leftAtOnce = link.isReady(nowNanos);
         watch = leftAtOnce ? null : new Link.StreamWatch();
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = core.leadersHeaders(nowNanos);
-        if (callerContext == Context.current()) send(link, options, headers);
+        if (callerContext.equals(Context.current())) send(link, options, headers);
         else callerContext.run(() -> send(link, options, headers));
     }
 

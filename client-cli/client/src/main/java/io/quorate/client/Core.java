@@ -53,13 +53,11 @@ final class Core {
     private final TimerWheel wheel;
     private final CallbackThreads callbackThreads;
     private final Executor callbacks;
-    private final List<Link> links = new ArrayList<>();
-    private final List<Link> pipeLinks = new ArrayList<>();
+    private final EndpointLinks[] links = new EndpointLinks[Routing.ADDRESSES_MAX];
     private final Map<CallKind, List<Pipe>> pipes = new EnumMap<>(CallKind.class);
     private final Set<Pipe> pipelines = new LinkedHashSet<>();
     private final Set<Waits> waiting = new LinkedHashSet<>();
     private final Set<WatchCall> watches = new LinkedHashSet<>();
-    private final List<List<WatchLane>> lanes = new ArrayList<>();
     private final Registrations registrations = new Registrations();
     private final HeldLeases heldLeases = new HeldLeases();
     private final Set<String> outOfReach = ConcurrentHashMap.newKeySet();
@@ -236,40 +234,16 @@ final class Core {
         return watches;
     }
 
-    /** A connection to an endpoint with room for one more watch. */
-    WatchLane watchLane(Endpoint endpoint, long nowNanos) {
-        while (lanes.size() <= endpoint.index()) lanes.add(new ArrayList<>());
-        List<WatchLane> toIt = lanes.get(endpoint.index());
-        for (WatchLane lane : toIt) {
-            if (lane.hasRoom()) return lane;
+    /** The links to an endpoint. They replace those to an address that had its index before. */
+    EndpointLinks links(Endpoint endpoint) {
+        EndpointLinks known = links[endpoint.index()];
+        if (known != null) {
+            if (known.address().equals(endpoint.address())) return known;
+            known.retire();
+            outOfReach.remove(known.address());
         }
-        var added = new WatchLane(connected(endpoint, Link.WATCH_BYTES, nowNanos));
-        toIt.add(added);
-        return added;
-    }
-
-    /** The link to an endpoint, made at its first use. */
-    Link link(Endpoint endpoint, long nowNanos) {
-        return link(links, endpoint, nowNanos);
-    }
-
-    /**
-     * The link to an endpoint that carries only streams of batches, so that a full one delays no
-     * call.
-     */
-    Link pipeLink(Endpoint endpoint, long nowNanos) {
-        return link(pipeLinks, endpoint, nowNanos);
-    }
-
-    private Link link(List<Link> ofKind, Endpoint endpoint, long nowNanos) {
-        int index = endpoint.index();
-        while (ofKind.size() <= index) ofKind.add(null);
-        Link link = ofKind.get(index);
-        if (link == null) {
-            link = connected(endpoint, Link.WINDOW_BYTES, nowNanos);
-            ofKind.set(index, link);
-        }
-        return link;
+        links[endpoint.index()] = new EndpointLinks(endpoint, this::connected);
+        return links[endpoint.index()];
     }
 
     private Link connected(Endpoint endpoint, int windowBytes, long nowNanos) {
@@ -347,23 +321,15 @@ final class Core {
                     for (WatchCall watch : List.copyOf(watches)) watch.cancel();
                     pipes.values().forEach(ofKind -> ofKind.forEach(Pipe::close));
                     List.copyOf(pipelines).forEach(Pipe::close);
-                    for (List<WatchLane> toOne : lanes) {
-                        for (WatchLane lane : toOne) lane.link().close();
+                    for (EndpointLinks toOne : links) {
+                        if (toOne != null) toOne.close();
                     }
-                    close(links);
-                    close(pipeLinks);
                     told.countDown();
                 });
         boolean onLoop = loop.inEventLoop();
         if (!onLoop) await(told);
         var unused = group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         callbackThreads.close();
-    }
-
-    private static void close(List<Link> all) {
-        for (Link link : all) {
-            if (link != null) link.close();
-        }
     }
 
     private static void await(CountDownLatch told) {

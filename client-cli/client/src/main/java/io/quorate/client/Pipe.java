@@ -164,7 +164,7 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
     private void open(long nowNanos, Endpoint to) {
         waitNoMore();
         isElsewhere = hasWritten;
-        Link link = core.pipeLink(to, nowNanos);
+        Link link = core.links(to).forPipes(nowNanos);
         link.isReady(nowNanos);
         // The stream outlasts the call that happens to open it.
         Context.ROOT.run(() -> open(nowNanos, link));

@@ -146,7 +146,7 @@ final class WatchCall implements TimerWheel.Sleeper {
     }
 
     private void open(long now, Endpoint to, long from) {
-        WatchLane lane = core.watchLane(to, now);
+        WatchLane lane = core.links(to).forWatch(now);
         var opened = new Stream(lane, lane.link().isReady(now));
         stream = Optional.of(opened);
         opened.begin(request.toBuilder().setFromRevision(from).build());

@@ -3,13 +3,16 @@ package io.quorate.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.core.Routing;
 import io.quorate.fake.FakeMember;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Members that come back at other addresses while a client works. */
 @Timeout(120)
@@ -46,6 +49,22 @@ final class MovedMembersTest extends ClientCases {
             awaitSearch(client);
         }
         assertTrue(first.stream().noneMatch(cluster.addresses()::contains));
+        cluster.elect(cluster.member(3));
+        assertEquals("n3", client.put(KEY, VALUE).header().node());
+    }
+
+    /** As in a service that outlives many pods of its cluster. */
+    @Test
+    void aClientReachesMoreAddressesThanItCanKeep() {
+        KvClient client = client(PATIENCE, List.of(cluster.member(1).address()));
+        FakeMember moving = cluster.member(2);
+        Set<String> reached = new HashSet<>();
+        while (reached.size() <= Routing.ADDRESSES_MAX) {
+            moving.kill();
+            moving.move();
+            if (!reached.add(moving.address())) continue;
+            assertEquals("n2", client.statusAsync(moving.address()).join().header().node());
+        }
         cluster.elect(cluster.member(3));
         assertEquals("n3", client.put(KEY, VALUE).header().node());
     }

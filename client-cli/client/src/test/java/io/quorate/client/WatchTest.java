@@ -76,7 +76,7 @@ final class WatchTest extends ClientCases {
 
     private WatchLane laneToFirst(Core core) {
         Endpoint first = core.routing().endpointOf(cluster.member(1).address()).orElseThrow();
-        return core.watchLane(first, System.nanoTime());
+        return core.links(first).forWatch(System.nanoTime());
     }
 
     /** Its buffer takes four of these values. */

@@ -1,6 +1,5 @@
 package io.quorate.client.core;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,7 @@ public final class Routing {
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
     /** How long members hand calls on before the client looks for its own way to the leader. */
-    public static final long HANDED_ON_NANOS = 30_000_000_000L;
+    static final long HANDED_ON_NANOS = 30_000_000_000L;
 
     /**
      * How long a connection may take to an endpoint that did not answer when it was asked last. A
@@ -51,8 +50,7 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
-    private final List<Endpoint> endpoints = new ArrayList<>();
-    private final List<String> nodes = new ArrayList<>();
+    private final AddressBook book;
     private final int configured;
     private final RandomGenerator random;
     private final Consumer<LeaderHint> succeeded;
@@ -62,15 +60,6 @@ public final class Routing {
 
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
-
-    /** A bit for each endpoint that did not answer its last request. */
-    private long silent;
-
-    /** A bit for each endpoint that is one of several addresses of a configured name. */
-    private long alsoGiven;
-
-    /** A bit for each endpoint that belongs to another cluster. */
-    private long strangers;
 
     private long clusterId;
 
@@ -101,31 +90,22 @@ public final class Routing {
             throw new IllegalArgumentException(
                     "1 to " + ADDRESSES_MAX + " endpoints, not " + addresses.size());
         }
-        for (String address : addresses) endpointOf(address);
-        this.configured = endpoints.size();
+        this.book = new AddressBook(addresses);
+        this.configured = book.size();
         this.random = random;
         this.succeeded = succeeded;
     }
 
-    /** The endpoint of an address. Adds it if it is new and there is room. */
+    /**
+     * The endpoint of an address. Adds it if it is new, unless configured ones take all the room.
+     */
     public Optional<Endpoint> endpointOf(String address) {
-        for (Endpoint endpoint : endpoints) {
-            if (endpoint.address().equals(address)) return Optional.of(endpoint);
-        }
-        if (address.isEmpty() || endpoints.size() == ADDRESSES_MAX) return Optional.empty();
-        var added = new Endpoint(endpoints.size(), address);
-        endpoints.add(added);
-        nodes.add("");
-        return Optional.of(added);
+        return book.endpointOf(address);
     }
 
-    /**
-     * Adds one of several addresses of a configured name. They take at most half of the room, so
-     * that the client can still learn leaders' addresses.
-     */
+    /** Adds one of several addresses of a configured name. */
     public void alsoGiven(String address) {
-        if (Long.bitCount(alsoGiven) == ADDRESSES_MAX / 2) return;
-        endpointOf(address).ifPresent(endpoint -> alsoGiven |= 1L << endpoint.index());
+        book.alsoGiven(address);
     }
 
     /**
@@ -135,10 +115,10 @@ public final class Routing {
     public void learnMembers(Map<String, String> addresses) {
         members = new LinkedHashMap<>(addresses);
         for (Endpoint endpoint : configured()) {
-            if (!nodes.get(endpoint.index()).isEmpty()) continue;
+            if (!book.nodeAt(endpoint).isEmpty()) continue;
             members.forEach(
                     (node, address) -> {
-                        if (address.equals(endpoint.address())) nodes.set(endpoint.index(), node);
+                        if (address.equals(endpoint.address())) book.noteNode(endpoint, node);
                     });
         }
         lookForSilent();
@@ -146,30 +126,23 @@ public final class Routing {
 
     /** Whether a member does not answer where the client knows it. It may have moved. */
     public boolean missesMember() {
-        if (silent == 0) return false;
-        if (members.isEmpty()) return true;
-        return endpoints.stream()
-                .filter(this::isSilent)
-                .anyMatch(endpoint -> members.containsValue(endpoint.address()));
+        if (book.silent() == 0) return false;
+        return members.isEmpty() || book.isAnySilent(members.values());
     }
 
     /** Adds the members' own addresses. One that was at a silent endpoint takes its place. */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
-            if (!isSilent(endpoint)) continue;
+            if (!book.isSilent(endpoint)) continue;
             members.values().forEach(this::endpointOf);
-            String moved = members.getOrDefault(nodes.get(endpoint.index()), "");
+            String moved = members.getOrDefault(book.nodeAt(endpoint), "");
             if (!moved.isEmpty() && !moved.equals(endpoint.address())) alsoGiven(moved);
         }
     }
 
-    private boolean isSilent(Endpoint endpoint) {
-        return (silent & 1L << endpoint.index()) != 0;
-    }
-
     /** The configured endpoints. */
     public List<Endpoint> configured() {
-        return List.copyOf(endpoints.subList(0, configured));
+        return book.configured();
     }
 
     /** The cluster for which requests are meant; 0 until a member has named it. */
@@ -193,12 +166,11 @@ public final class Routing {
     void noteOtherCluster(Endpoint endpoint, long itsCluster) {
         notLeading(endpoint);
         if (itsCluster == clusterId) return;
-        strangers |= 1L << endpoint.index();
-        long all = -1L >>> (Long.SIZE - endpoints.size());
+        book.noteStranger(endpoint);
         boolean isGiven = endpoint.index() < configured;
-        if (itsCluster == 0 || !isGiven || (strangers | silent) != all) return;
+        if (itsCluster == 0 || !isGiven || book.trustsAny()) return;
         clusterId = itsCluster;
-        strangers = 0;
+        book.adoptStrangers();
     }
 
     /** The leader that the client last heard of. */
@@ -216,28 +188,28 @@ public final class Routing {
      */
     Optional<Endpoint> next(CallKind kind, long tried) {
         boolean isLocal = kind == CallKind.LOCAL_READ || kind == CallKind.SLOW_LOCAL_READ;
-        boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || strangers != 0);
-        if (anywhere && leader != null && isUntried(leader, tried)) return Optional.of(leader);
-        Optional<Endpoint> next = nextOf(tried | silent, anywhere);
+        boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasStrangers());
+        boolean knowsLeader = leader != null && book.has(leader);
+        if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
+        Optional<Endpoint> next = nextOf(tried | book.silent(), anywhere);
         return next.isPresent() ? next : nextOf(tried, anywhere);
     }
 
     private Optional<Endpoint> nextOf(long excluded, boolean anywhere) {
         for (int i = 0; i < configured; i++) {
-            Endpoint candidate = endpoints.get((preferred + i) % configured);
+            Endpoint candidate = book.get((preferred + i) % configured);
             if (isUntried(candidate, excluded)) return Optional.of(candidate);
         }
-        for (int i = configured; i < endpoints.size(); i++) {
-            boolean isFit = anywhere || (alsoGiven & 1L << i) != 0;
-            if (isFit && isUntried(endpoints.get(i), excluded))
-                return Optional.of(endpoints.get(i));
+        for (int i = configured; i < book.size(); i++) {
+            boolean isFit = anywhere || book.isAlsoGiven(book.get(i));
+            if (isFit && isUntried(book.get(i), excluded)) return Optional.of(book.get(i));
         }
         return Optional.empty();
     }
 
     /** The member that a watch asks next. Any will do; those that answered last come first. */
     Optional<Endpoint> nextOfAll(long tried) {
-        Optional<Endpoint> next = nextOf(tried | silent, true);
+        Optional<Endpoint> next = nextOf(tried | book.silent(), true);
         return next.isPresent() ? next : nextOf(tried, true);
     }
 
@@ -252,7 +224,7 @@ public final class Routing {
 
     /** Whether the client takes this endpoint for the leader. */
     boolean isLeader(Endpoint endpoint) {
-        return endpoint == leader;
+        return leader != null && leader.address().equals(endpoint.address());
     }
 
     /** A member has named the leader. The client believes it until that address fails. */
@@ -262,7 +234,7 @@ public final class Routing {
                 endpoint -> {
                     leader = endpoint;
                     leaderNode = hint.node();
-                    nodes.set(endpoint.index(), hint.node());
+                    book.noteNode(endpoint, hint.node());
                 });
         return named;
     }
@@ -292,10 +264,8 @@ public final class Routing {
     private boolean isOutOfReach(long nowNanos, Input.Refused refused) {
         if (refused.reason() != Reason.NOT_LEADER) return false;
         Optional<Endpoint> named = endpointOf(refused.hint().address());
-        long bit = named.isPresent() ? 1L << named.get().index() : 0;
-        if (named.isPresent() && ((silent | strangers) & bit) == 0) return false;
-        silent &= ~bit;
-        strangers &= ~bit;
+        if (named.isPresent() && book.isTrusted(named.get())) return false;
+        named.ifPresent(book::trust);
         unreachable = refused.hint().node();
         handedOnUntilNanos = nowNanos + HANDED_ON_NANOS;
         return true;
@@ -312,20 +282,14 @@ public final class Routing {
      */
     void writeAnswered(Endpoint asked, String node) {
         if (!node.equals(unreachable)) unreachable = "";
-        if (asked == leader && node.equals(leaderNode) && node.equals(lastWriter)) return;
+        if (isLeader(asked) && node.equals(leaderNode) && node.equals(lastWriter)) return;
         leader = asked;
         leaderNode = node;
-        String knownAs = nodes.get(asked.index());
-        if (knownAs.isEmpty() || knownAs.equals(node)) nodes.set(asked.index(), node);
-        else endpointOfNode(node).ifPresent(its -> leader = its);
+        String knownAs = book.nodeAt(asked);
+        if (knownAs.isEmpty() || knownAs.equals(node)) book.noteNode(asked, node);
+        else book.endpointOfNode(node).ifPresent(its -> leader = its);
         if (!lastWriter.isEmpty() && !lastWriter.equals(node)) succeeded.accept(leader());
         lastWriter = node;
-    }
-
-    private Optional<Endpoint> endpointOfNode(String node) {
-        return endpoints.stream()
-                .filter(its -> nodes.get(its.index()).equals(node))
-                .reduce((earlier, latest) -> latest);
     }
 
     /**
@@ -333,35 +297,34 @@ public final class Routing {
      * make it the member for local reads.
      */
     void readAnswered(CallKind kind, Endpoint asked, String node) {
-        if (!nodes.get(asked.index()).equals(node)) nodes.set(asked.index(), node);
-        boolean wasAskedAsLeader = kind == CallKind.LINEARIZABLE_READ && asked == leader;
+        book.noteNode(asked, node);
+        boolean wasAskedAsLeader = kind == CallKind.LINEARIZABLE_READ && isLeader(asked);
         if (asked.index() < configured && !wasAskedAsLeader) preferred = asked.index();
     }
 
     /** An endpoint does not answer. Others come first until it does. */
     void failed(Endpoint endpoint) {
         notLeading(endpoint);
-        silent |= 1L << endpoint.index();
+        book.noteSilent(endpoint);
         if (endpoint.index() == preferred) preferred = (preferred + 1) % configured;
         lookForSilent();
     }
 
     /** How long a connection to an endpoint may take before another one is asked. */
     long connectPatienceNanos(Endpoint endpoint) {
-        return isSilent(endpoint) && endpoint != leader
+        return book.isSilent(endpoint) && !isLeader(endpoint)
                 ? SILENT_PATIENCE_NANOS
                 : CallMachine.CONNECT_PATIENCE_NANOS;
     }
 
     /** An endpoint has answered. */
     void spoke(Endpoint endpoint) {
-        silent &= ~(1L << endpoint.index());
-        strangers &= ~(1L << endpoint.index());
+        book.trust(endpoint);
     }
 
     /** An endpoint is not the leader, or cannot serve as one. */
     void notLeading(Endpoint endpoint) {
-        if (endpoint == leader) {
+        if (isLeader(endpoint)) {
             leader = null;
             leaderNode = "";
         }

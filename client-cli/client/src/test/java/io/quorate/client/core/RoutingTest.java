@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,5 +70,53 @@ final class RoutingTest {
         assertFalse(routing.missesMember(), "it is known where each member is");
         assertEquals("a:2", routing.next(CallKind.LOCAL_READ, 0).orElseThrow().address());
         assertEquals("a:1", routing.next(CallKind.LOCAL_READ, 0b100).orElseThrow().address());
+    }
+
+    /** The addresses that one round of a call asks. */
+    private List<String> round(CallKind kind) {
+        List<String> asked = new ArrayList<>();
+        long tried = 0;
+        for (var next = routing.next(kind, tried);
+                next.isPresent();
+                next = routing.next(kind, tried)) {
+            tried |= 1L << next.get().index();
+            asked.add(next.get().address());
+        }
+        return asked;
+    }
+
+    @Test
+    void aLeaderIsFoundHoweverManyCameBeforeIt() {
+        for (int i = 0; i < 200; i++) {
+            Endpoint leader = routing.learnLeader(new LeaderHint("n3", "pod:" + i)).orElseThrow();
+            assertEquals("pod:" + i, round(CallKind.WRITE).getFirst());
+            routing.failed(leader);
+            routing.spoke(hinted);
+        }
+        assertEquals(List.of("a:1", hinted.address()), round(CallKind.WRITE).subList(0, 2));
+        assertEquals(Routing.ADDRESSES_MAX, round(CallKind.WRITE).size());
+    }
+
+    @Test
+    void theNewAddressesOfANameReplaceThoseThatItNoLongerHas() {
+        for (int i = 0; i < 200; i++) {
+            var current = List.of("steady:1", "pod:" + i, "pod:" + (i + 1));
+            current.forEach(routing::alsoGiven);
+            assertTrue(round(CallKind.LOCAL_READ).containsAll(current), current::toString);
+        }
+        assertEquals(1 + Routing.ADDRESSES_MAX / 2, round(CallKind.LOCAL_READ).size());
+        assertEquals(Optional.of(hinted), routing.next(CallKind.WRITE, 0));
+    }
+
+    @Test
+    void anAddressDoesNotInheritFromTheOneThatItReplaces() {
+        routing.alsoGiven(hinted.address());
+        routing.failed(hinted);
+        for (int i = 2; i < Routing.ADDRESSES_MAX; i++) routing.endpointOf("pod:" + i);
+        assertEquals(hinted.index(), routing.endpointOf("new:1").orElseThrow().index());
+        routing.failed(hinted);
+        routing.writeAnswered(hinted, "n2");
+        assertEquals(List.of("a:1", "new:1"), round(CallKind.WRITE).subList(0, 2));
+        assertEquals(List.of("a:1"), round(CallKind.LOCAL_READ));
     }
 }

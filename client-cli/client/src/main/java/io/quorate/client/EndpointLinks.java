@@ -1,0 +1,67 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Endpoint;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The connections to one endpoint, each made at its first use. Owned by the event loop. */
+final class EndpointLinks {
+
+    /** Makes a link. */
+    interface Dialler {
+        Link dial(Endpoint endpoint, int windowBytes, long nowNanos);
+    }
+
+    private final Endpoint endpoint;
+    private final Dialler dialler;
+    private final List<Link> all = new ArrayList<>();
+    private final List<WatchLane> lanes = new ArrayList<>();
+    private Link calls;
+    private Link pipes;
+
+    EndpointLinks(Endpoint endpoint, Dialler dialler) {
+        this.endpoint = endpoint;
+        this.dialler = dialler;
+    }
+
+    String address() {
+        return endpoint.address();
+    }
+
+    Link forCalls(long nowNanos) {
+        if (calls == null) calls = dial(Link.WINDOW_BYTES, nowNanos);
+        return calls;
+    }
+
+    /** Streams of batches have their own link, so that a full one delays no call. */
+    Link forPipes(long nowNanos) {
+        if (pipes == null) pipes = dial(Link.WINDOW_BYTES, nowNanos);
+        return pipes;
+    }
+
+    /** A connection with room for one more watch. */
+    WatchLane forWatch(long nowNanos) {
+        for (WatchLane lane : lanes) {
+            if (lane.hasRoom()) return lane;
+        }
+        var added = new WatchLane(dial(Link.WATCH_BYTES, nowNanos));
+        lanes.add(added);
+        return added;
+    }
+
+    private Link dial(int windowBytes, long nowNanos) {
+        Link link = dialler.dial(endpoint, windowBytes, nowNanos);
+        all.add(link);
+        return link;
+    }
+
+    /** Closes each connection once the calls on it have ended. */
+    void retire() {
+        for (Link link : all) link.channel().shutdown();
+    }
+
+    void close() {
+        for (Link link : all) link.close();
+    }
+}

@@ -1,0 +1,184 @@
+package io.quorate.client.core;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The endpoints of a client, and what it knows about each. The configured ones stay. If there is no
+ * room for a new address, it takes the index of the one that the client has not heard of for the
+ * longest time. A call may still hold that endpoint; what it reports about it is ignored. Owned by
+ * one thread.
+ */
+final class AddressBook {
+
+    /** A call without a leader asks all addresses, and most that a name ever had are gone. */
+    private static final int ALSO_GIVEN_MAX = Routing.ADDRESSES_MAX / 2;
+
+    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final String[] nodes = new String[Routing.ADDRESSES_MAX];
+    private final int configured;
+
+    /** For each endpoint, the count of {@link #mentions} when it last answered or was named. */
+    private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
+
+    /** The same count when it was added. */
+    private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
+
+    private long mentions;
+
+    /** A bit for each endpoint that did not answer its last request. */
+    private long silent;
+
+    /** A bit for each endpoint that stands for a configured one, as an address of its name does. */
+    private long alsoGiven;
+
+    /** A bit for each endpoint that belongs to another cluster. */
+    private long strangers;
+
+    AddressBook(List<String> addresses) {
+        for (String address : addresses) endpointOf(address);
+        configured = endpoints.size();
+    }
+
+    /**
+     * The endpoint of an address. Empty if it is empty, or if configured ones take all the room.
+     */
+    Optional<Endpoint> endpointOf(String address) {
+        Optional<Endpoint> known = mention(address);
+        if (known.isPresent() || address.isEmpty()) return known;
+        if (endpoints.size() == Routing.ADDRESSES_MAX) return replaceOneOf(-1L, address);
+        var added = new Endpoint(endpoints.size(), address);
+        endpoints.add(added);
+        return Optional.of(blank(added));
+    }
+
+    /** Adds an address that stands for a configured one. */
+    void alsoGiven(String address) {
+        boolean isFull = Long.bitCount(alsoGiven) >= ALSO_GIVEN_MAX;
+        mention(address)
+                .or(() -> isFull ? replaceOneOf(alsoGiven, address) : endpointOf(address))
+                .filter(endpoint -> endpoint.index() >= configured)
+                .ifPresent(endpoint -> alsoGiven |= bit(endpoint));
+    }
+
+    private Optional<Endpoint> mention(String address) {
+        for (Endpoint endpoint : endpoints) {
+            if (!endpoint.address().equals(address)) continue;
+            lastMention[endpoint.index()] = ++mentions;
+            return Optional.of(endpoint);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Endpoint> replaceOneOf(long candidates, String address) {
+        Optional<Endpoint> successor =
+                endpoints.stream()
+                        .skip(configured)
+                        .filter(endpoint -> (candidates & bit(endpoint)) != 0)
+                        .min(by(lastMention))
+                        .map(oldest -> new Endpoint(oldest.index(), address));
+        successor.ifPresent(endpoint -> endpoints.set(endpoint.index(), endpoint));
+        return successor.map(this::blank);
+    }
+
+    private static Comparator<Endpoint> by(long[] counts) {
+        return Comparator.comparingLong(endpoint -> counts[endpoint.index()]);
+    }
+
+    private Endpoint blank(Endpoint added) {
+        nodes[added.index()] = "";
+        alsoGiven &= ~bit(added);
+        trust(added);
+        firstMention[added.index()] = mentions;
+        return added;
+    }
+
+    /** Whether no other address has taken this endpoint's index. */
+    boolean has(Endpoint endpoint) {
+        return get(endpoint.index()).address().equals(endpoint.address());
+    }
+
+    private long bit(Endpoint endpoint) {
+        return has(endpoint) ? 1L << endpoint.index() : 0;
+    }
+
+    Endpoint get(int index) {
+        return endpoints.get(index);
+    }
+
+    int size() {
+        return endpoints.size();
+    }
+
+    List<Endpoint> configured() {
+        return List.copyOf(endpoints.subList(0, configured));
+    }
+
+    boolean isAlsoGiven(Endpoint endpoint) {
+        return (alsoGiven & bit(endpoint)) != 0;
+    }
+
+    /** The node at an endpoint; empty if it is unknown. */
+    String nodeAt(Endpoint endpoint) {
+        return has(endpoint) ? nodes[endpoint.index()] : "";
+    }
+
+    void noteNode(Endpoint endpoint, String node) {
+        if (has(endpoint)) nodes[endpoint.index()] = node;
+    }
+
+    /** The newest endpoint of a node. */
+    Optional<Endpoint> endpointOfNode(String node) {
+        return endpoints.stream().filter(its -> nodeAt(its).equals(node)).max(by(firstMention));
+    }
+
+    /** From now on, an endpoint counts neither as silent nor as a stranger. */
+    void trust(Endpoint endpoint) {
+        if (!has(endpoint)) return;
+        long others = ~(1L << endpoint.index());
+        silent &= others;
+        strangers &= others;
+        lastMention[endpoint.index()] = ++mentions;
+    }
+
+    boolean isTrusted(Endpoint endpoint) {
+        return ((silent | strangers) & bit(endpoint)) == 0;
+    }
+
+    boolean trustsAny() {
+        return endpoints.stream().anyMatch(this::isTrusted);
+    }
+
+    void noteSilent(Endpoint endpoint) {
+        silent |= bit(endpoint);
+    }
+
+    long silent() {
+        return silent;
+    }
+
+    boolean isSilent(Endpoint endpoint) {
+        return (silent & bit(endpoint)) != 0;
+    }
+
+    boolean isAnySilent(Collection<String> addresses) {
+        return endpoints.stream()
+                .anyMatch(its -> isSilent(its) && addresses.contains(its.address()));
+    }
+
+    void noteStranger(Endpoint endpoint) {
+        strangers |= bit(endpoint);
+    }
+
+    boolean hasStrangers() {
+        return strangers != 0;
+    }
+
+    /** The strangers' cluster is now the client's. */
+    void adoptStrangers() {
+        strangers = 0;
+    }
+}
