@@ -36,10 +36,11 @@ final class TxnLimits {
         return Optional.empty();
     }
 
-    /** A key as somebody has typed it if it is plain, or else in hexadecimal. */
+    /** A key as somebody has typed it if it is printable, or else in hexadecimal. */
     private static String words(Bytes key) {
-        String text = new String(key.toArray(), StandardCharsets.US_ASCII);
-        return text.matches("[!-&(-~]{1,64}") ? "'" + text + "'" : key.toString();
+        String text = new String(key.toArray(), StandardCharsets.UTF_8);
+        if (!text.matches("[^\\p{C}\\p{Zl}\\p{Zp}\\x{FFFD}]+")) return key.toString();
+        return "'" + text.replaceFirst("^(.{64}).+", "$1...") + "'";
     }
 
     private Optional<String> whyInvalid(Command.Txn txn, int depth) {

@@ -45,6 +45,19 @@ class TxnLimitsTest {
     }
 
     @Test
+    void showsAKeyAsTextIfItIsPrintable() {
+        shows("'Zoë's größe 鍵'", Bytes.utf8("Zoë's größe 鍵"));
+        shows("'" + "😀".repeat(64) + "...'", Bytes.utf8("😀".repeat(65)));
+        shows("610a", Bytes.utf8("a\n"));
+        shows("61ff", Bytes.wrap(new byte[] {'a', (byte) 0xFF}));
+    }
+
+    private static void shows(String words, Bytes key) {
+        Operation put = new Command.Put(1, key, Bytes.EMPTY);
+        refuses("the transaction changes a key twice: " + words, txn(List.of(put, put)));
+    }
+
+    @Test
     void refusesAKeyThatIsPutTwiceOrPutAndDeleted() {
         refuses("the transaction changes a key twice: 'a'", txn(List.of(put("a"), put("a"))));
         refuses("the transaction changes a key twice: 'a'", txn(List.of(put("a"), delete("a"))));
