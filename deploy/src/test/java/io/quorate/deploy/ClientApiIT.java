@@ -13,8 +13,10 @@ import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiField;
 import japicmp.model.JApiHasAccessModifier;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -37,8 +40,24 @@ class ClientApiIT {
 
     private static final int CLASSES_MIN = 500;
 
-    @Test
-    void programsOfTheFirstReleaseStillCompileAndRun() {
+    /** The types in {@code client.core} that programs use. */
+    private static final String OF_PROGRAMS = "(Outcome|Reason|Guarantee|LeaderHint|Floors)\\b.*";
+
+    /** The client and the simulator need these, and are in other packages. */
+    private static final String FOR_DRIVERS =
+            """
+            CallKind.SLOW_LOCAL_READ Failure.new Failure.receipt Input$PartArrived
+            Input$Refused.clusterId Input$Refused.new Input$Refused.receipt PipelineEffect$Finish
+            PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
+            Routing.isHandedOn Routing.learnMembers Routing.met Routing.missesMember Routing.new
+            Tenure.againNanos WatchInput$Refused.clusterId WatchInput$Refused.new
+            WatchMachine.clusterId
+            """;
+
+    private static List<JApiClass> classes;
+
+    @BeforeAll
+    static void compare() {
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PUBLIC);
         options.setNoAnnotations(true);
@@ -46,13 +65,56 @@ class ClientApiIT {
         for (String name : PACKAGES) {
             options.getFilters().getIncludes().add(new JavadocLikePackageFilter(name, true));
         }
-        List<JApiClass> classes =
+        classes =
                 new JarArchiveComparator(options)
                         .compare(
                                 jars(Release.home(Release.FIRST), "(quorate-proto|kvctl).*"),
                                 jars(Distribution.home(), "quorate-(proto|client).*"));
+    }
+
+    @Test
+    void programsOfTheFirstReleaseStillCompileAndRun() {
         assertTrue(classes.size() > CLASSES_MIN, () -> "only " + classes.size() + " classes");
         assertEquals(List.of(), classes.stream().flatMap(ClientApiIT::breaks).toList());
+    }
+
+    @Test
+    void theInternalPackageOpensNothingMore() {
+        String core = "io.quorate.client.core.";
+        List<String> opened =
+                classes.stream()
+                        .flatMap(ClientApiIT::opened)
+                        .filter(name -> name.startsWith(core))
+                        .map(name -> name.substring(core.length()))
+                        .filter(name -> !name.matches(OF_PROGRAMS))
+                        .sorted()
+                        .toList();
+        assertEquals(List.of(FOR_DRIVERS.split("\\s+")), opened);
+    }
+
+    /** A class if it has become public, or else its members that have. */
+    private static Stream<String> opened(JApiClass of) {
+        String name = of.getFullyQualifiedName();
+        if (isOpened(of)) return Stream.of(name);
+        if (!isPublic(of.getAccessModifier().getNewModifier())) return Stream.empty();
+        return Stream.of(
+                        of.getConstructors().stream().filter(ClientApiIT::isOpened).map(_ -> "new"),
+                        of.getMethods().stream()
+                                .filter(ClientApiIT::isOpened)
+                                .map(JApiBehavior::getName),
+                        of.getFields().stream()
+                                .filter(ClientApiIT::isOpened)
+                                .map(JApiField::getName))
+                .flatMap(members -> members.map(member -> name + "." + member));
+    }
+
+    private static boolean isOpened(JApiHasAccessModifier part) {
+        var access = part.getAccessModifier();
+        return isPublic(access.getNewModifier()) && !isPublic(access.getOldModifier());
+    }
+
+    private static boolean isPublic(Optional<AccessModifier> access) {
+        return access.equals(Optional.of(AccessModifier.PUBLIC));
     }
 
     /** The jars in a distribution whose names match a pattern. */

@@ -22,7 +22,7 @@ public final class CallMachine {
     public static final long READ_PATIENCE_NANOS = 1_000_000_000L;
 
     /** The same for a slow read: a comparison of digests takes a member up to four seconds. */
-    public static final long SLOW_READ_PATIENCE_NANOS = 5_000_000_000L;
+    static final long SLOW_READ_PATIENCE_NANOS = 5_000_000_000L;
 
     /**
      * The client does not repeat a refused write in the last tenth of its time, and at most this
