@@ -5,7 +5,6 @@ import io.quorate.client.DeleteResult;
 import io.quorate.client.Header;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
-import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
@@ -42,24 +41,17 @@ import java.util.stream.Stream;
             "  kvctl delete --range a m        all keys from a up to m, without m",
             "  kvctl delete -- -key            a key that begins with '-'"
         })
-final class DeleteCommand extends KvCommand {
+final class DeleteCommand extends WriteCommand {
 
     @Mixin private KeyOptions named;
 
     @Parameters(index = "1..*", paramLabel = "KEY", description = "More keys.")
     private List<String> more = List.of();
 
-    @Mixin private FenceOption fence;
-
     @Option(
             names = "--atomic",
             description = "Refuse what is too large for one change, and delete nothing.")
     private boolean isAtomic;
-
-    @Override
-    KvClient prepared(KvClient client) {
-        return fence.behind(client);
-    }
 
     @Override
     int run(Kv store, Streams streams) throws IOException {

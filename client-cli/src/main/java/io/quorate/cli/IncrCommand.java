@@ -4,15 +4,14 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
-import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Limits;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -35,10 +34,7 @@ import java.util.concurrent.locks.LockSupport;
             "  kvctl incr visits",
             "  kvctl incr stock -3"
         })
-final class IncrCommand extends KvCommand {
-
-    /** From this id on, a lease stands for one key's time to live, and no put can name it. */
-    private static final long OWN_LEASE_MIN = 1L << 62;
+final class IncrCommand extends WriteCommand {
 
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
@@ -55,13 +51,6 @@ final class IncrCommand extends KvCommand {
             defaultValue = "1",
             description = "What to add. It may be negative. Default: 1")
     private long addend;
-
-    @Mixin private FenceOption fence;
-
-    @Override
-    KvClient prepared(KvClient client) {
-        return fence.behind(client);
-    }
 
     @Override
     int run(Kv store, Streams streams) throws IOException {
@@ -105,7 +94,9 @@ final class IncrCommand extends KvCommand {
         long revision = found.map(KeyValue::modRevision).orElse(0L);
         long lease = found.map(KeyValue::lease).orElse(0L);
         Txn unchanged = Txn.when(Compare.unchangedSince(name, revision));
-        if (lease < OWN_LEASE_MIN) return Optional.of(unchanged.then(Txn.put(name, value, lease)));
+        if (lease < Limits.OWN_LEASE_MIN) {
+            return Optional.of(unchanged.then(Txn.put(name, value, lease)));
+        }
         Duration left = timeLeft(lease);
         if (left.compareTo(TTL_MIN) < 0) return Optional.empty();
         return Optional.of(unchanged.then(Txn.put(name, value, left)));

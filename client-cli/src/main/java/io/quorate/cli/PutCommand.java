@@ -6,7 +6,6 @@ import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
-import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
 import io.quorate.client.PutResult;
@@ -14,7 +13,6 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -55,7 +53,7 @@ import java.util.Optional;
             "  kvctl put --file pairs.tsv           store many keys",
             "  kvctl put -- -key -value             arguments that begin with '-'"
         })
-final class PutCommand extends KvCommand {
+final class PutCommand extends WriteCommand {
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key.")
     private Optional<String> key;
@@ -98,13 +96,6 @@ final class PutCommand extends KvCommand {
             paramLabel = "FILE",
             description = "Store the pairs of this file, at most 64 MiB. '-' means standard input.")
     private Optional<Path> file;
-
-    @Mixin private FenceOption fence;
-
-    @Override
-    KvClient prepared(KvClient client) {
-        return fence.behind(client);
-    }
 
     @Override
     int run(Kv store, Streams streams) throws IOException {

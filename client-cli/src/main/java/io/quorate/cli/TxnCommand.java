@@ -2,12 +2,10 @@ package io.quorate.cli;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
-import io.quorate.client.KvClient;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -49,7 +47,7 @@ import java.util.Optional;
             "  kvctl txn --session mine 'put a 3'  as part of a session",
             "  kvctl txn < transaction.txt"
         })
-final class TxnCommand extends KvCommand {
+final class TxnCommand extends WriteCommand {
 
     @Parameters(
             index = "0",
@@ -57,13 +55,6 @@ final class TxnCommand extends KvCommand {
             paramLabel = "TRANSACTION",
             description = "The transaction. Default: standard input")
     private Optional<String> text;
-
-    @Mixin private FenceOption fence;
-
-    @Override
-    KvClient prepared(KvClient client) {
-        return fence.behind(client);
-    }
 
     @Override
     int run(Kv store, Streams streams) throws IOException {

@@ -27,9 +27,6 @@ final class KeptLease {
     /** After a failure, the client tries again after this part of the time to live. */
     private static final int AGAIN_TIMES = 12;
 
-    /** The client draws ids below this. The cluster itself gives out those from here on. */
-    private static final long ID_MAX = 1L << 62;
-
     /** How many ids to draw at most. Of 2^62 ids, it hardly ever draws a used one twice. */
     private static final int DRAWS_MAX = 8;
 
@@ -67,7 +64,7 @@ final class KeptLease {
 
     private static CompletableFuture<KeptLease> granted(
             KvClient client, Duration ttl, RandomGenerator random, int draws) {
-        var lease = new KeptLease(client, random.nextLong(1, ID_MAX), ttl);
+        var lease = new KeptLease(client, random.nextLong(1, Limits.OWN_LEASE_MIN), ttl);
         return lease.granted()
                 .exceptionallyCompose(
                         failure -> {

@@ -15,6 +15,9 @@ public final class Limits {
     /** How many operations or compares one list of a transaction may hold. */
     public static final int TXN_LIST_MAX = 128;
 
+    /** From this id on, a lease stands for one key's time to live. No grant or put can name it. */
+    public static final long OWN_LEASE_MIN = 1L << 62;
+
     /** The longest request, in bytes: the largest change that a server takes, and its context. */
     static final int REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 64 * 1024;
 

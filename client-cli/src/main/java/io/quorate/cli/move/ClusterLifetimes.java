@@ -4,6 +4,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Limits;
 import io.quorate.client.core.Reason;
 
 import java.util.Optional;
@@ -11,15 +12,13 @@ import java.util.Optional;
 /** Asks a Quorate cluster how long keys live, through a client that reads linearizably. */
 record ClusterLifetimes(KvClient client) implements Lifetimes {
 
-    /** Ids from here on belong to one key, which was put with a time to live: see kv.proto. */
-    private static final long OF_ONE_KEY_MIN = 1L << 62;
-
     @Override
     public Optional<Life> ofLease(long lease) {
         try {
             long millis = Math.max(1, client.leases().timeToLive(lease).left().toMillis());
             return Optional.of(
-                    new Life.Left(millis, lease < OF_ONE_KEY_MIN ? Long.toString(lease) : ""));
+                    new Life.Left(
+                            millis, lease < Limits.OWN_LEASE_MIN ? Long.toString(lease) : ""));
         } catch (KvException why) {
             if (why.reason() == Reason.LEASE_NOT_FOUND) return Optional.empty();
             throw why;

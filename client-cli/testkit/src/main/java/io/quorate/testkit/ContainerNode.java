@@ -5,8 +5,6 @@ import static java.util.stream.Collectors.joining;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.PortBinding;
 
-import io.quorate.testkit.process.FreePorts;
-
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -25,28 +23,25 @@ import java.util.stream.IntStream;
  * <p>The ports on loopback are fixed. Docker would choose others at each start, and a member must
  * know its client address before it starts.
  */
-final class ContainerNode implements Node {
+final class ContainerNode extends Node {
 
     private static final int CLIENT_PORT = 7101;
     private static final int PEER_PORT = 7201;
     private static final int HTTP_PORT = 7301;
 
-    private final String id;
-    private final String clientAddress = "127.0.0.1:" + FreePorts.take();
-    private final String httpAddress = "127.0.0.1:" + FreePorts.take();
     private final DockerClient engine = DockerClientFactory.instance().client();
     private final GenericContainer<?> container;
     private final Runnable leaveNetwork;
 
     private ContainerNode(
             String id, String cluster, String image, Network network, Runnable leaveNetwork) {
-        this.id = id;
+        super(id);
         this.leaveNetwork = leaveNetwork;
-        List<String> flags = Settings.of(id, cluster, "--advertise-client=" + clientAddress);
+        List<String> flags = Settings.of(id, cluster, "--advertise-client=" + clientAddress());
         var ports =
                 List.of(
-                        PortBinding.parse(clientAddress + ":" + CLIENT_PORT),
-                        PortBinding.parse(httpAddress + ":" + HTTP_PORT));
+                        PortBinding.parse(clientAddress() + ":" + CLIENT_PORT),
+                        PortBinding.parse(httpAddress() + ":" + HTTP_PORT));
         container =
                 new GenericContainer<>(image)
                         .withNetwork(network)
@@ -83,33 +78,18 @@ final class ContainerNode implements Node {
                 .toList();
     }
 
-    @Override
-    public String id() {
-        return id;
-    }
-
-    @Override
-    public String clientAddress() {
-        return clientAddress;
-    }
-
-    @Override
-    public String httpAddress() {
-        return httpAddress;
-    }
-
     private boolean exists() {
         return container.getContainerId() != null;
     }
 
     @Override
-    public void start() {
+    void start() {
         if (exists()) engine.startContainerCmd(container.getContainerId()).exec();
         else container.start();
     }
 
     @Override
-    public void kill() {
+    void kill() {
         if (!isAlive()) return;
         signal("KILL");
         engine.waitContainerCmd(container.getContainerId()).start().awaitStatusCode();
@@ -117,26 +97,17 @@ final class ContainerNode implements Node {
 
     /** Docker's own pause may fail while the image's health check starts. */
     @Override
-    public void pause() {
-        signal("STOP");
-    }
-
-    @Override
-    public void resume() {
-        signal("CONT");
-    }
-
-    private void signal(String name) {
+    void signal(String name) {
         engine.killContainerCmd(container.getContainerId()).withSignal(name).exec();
     }
 
     @Override
-    public boolean isAlive() {
+    boolean isAlive() {
         return container.isRunning();
     }
 
     @Override
-    public String log() {
+    String log() {
         return exists() ? container.getLogs() : "";
     }
 

@@ -1,36 +1,63 @@
 package io.quorate.testkit;
 
+import io.quorate.testkit.process.FreePorts;
+
 /** One member. Its data and its addresses stay the same, whatever happens to what runs on them. */
-interface Node extends AutoCloseable {
+abstract class Node implements AutoCloseable {
+
+    private final String id;
+    private final String clientAddress = freeAddress();
+    private final String httpAddress = freeAddress();
+
+    Node(String id) {
+        this.id = id;
+    }
+
+    static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.take();
+    }
 
     /** Its id in the cluster. */
-    String id();
+    final String id() {
+        return id;
+    }
 
     /** Where clients reach it: host:port. */
-    String clientAddress();
+    final String clientAddress() {
+        return clientAddress;
+    }
 
     /** Where its pages are: host:port. */
-    String httpAddress();
+    final String httpAddress() {
+        return httpAddress;
+    }
 
     /** Starts it, with the data that it has. It must not run. */
-    void start();
+    abstract void start();
 
     /** SIGKILL. Returns when it has ended; does nothing if it does not run. */
-    void kill();
+    abstract void kill();
 
     /** SIGSTOP: it stands still, and its connections stay open. */
-    void pause();
+    final void pause() {
+        signal("STOP");
+    }
 
     /** SIGCONT. */
-    void resume();
+    final void resume() {
+        signal("CONT");
+    }
+
+    /** Sends it a signal, named without SIG. */
+    abstract void signal(String name);
 
     /** Whether it has not ended; true while it is paused. */
-    boolean isAlive();
+    abstract boolean isAlive();
 
     /** What it has logged since it was made. */
-    String log();
+    abstract String log();
 
     /** Kills it, and removes all that it has left. */
     @Override
-    void close();
+    public abstract void close();
 }

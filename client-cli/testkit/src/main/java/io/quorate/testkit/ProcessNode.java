@@ -2,7 +2,6 @@ package io.quorate.testkit;
 
 import static java.util.stream.Collectors.joining;
 
-import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.Orphans;
 
 import java.io.IOException;
@@ -16,64 +15,43 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A {@code kvd} process of a distribution, on free ports of loopback. */
-final class ProcessNode implements Node {
+final class ProcessNode extends Node {
 
-    private final String id;
     private final String peerAddress = freeAddress();
-    private final String clientAddress = freeAddress();
-    private final String httpAddress = freeAddress();
     private final TemporaryDirectory directory = new TemporaryDirectory();
     private final Path log = directory.path().resolve("log");
     private List<String> command = List.of();
     private Optional<Process> process = Optional.empty();
 
     private ProcessNode(String id) {
-        this.id = id;
+        super(id);
     }
 
     /** The members of a new cluster. Nothing runs yet. */
     static List<Node> cluster(int size, Path distribution) {
         List<ProcessNode> nodes =
                 IntStream.rangeClosed(1, size).mapToObj(i -> new ProcessNode("n" + i)).toList();
-        String cluster = nodes.stream().map(n -> n.id + "=" + n.peerAddress).collect(joining(","));
+        String cluster =
+                nodes.stream().map(n -> n.id() + "=" + n.peerAddress).collect(joining(","));
         nodes.forEach(node -> node.command = node.command(distribution, cluster));
         return List.copyOf(nodes);
-    }
-
-    private static String freeAddress() {
-        return "127.0.0.1:" + FreePorts.take();
     }
 
     private List<String> command(Path distribution, String cluster) {
         List<String> flags =
                 Settings.of(
-                        id,
+                        id(),
                         cluster,
                         "--data-dir=" + directory.path().resolve("data"),
-                        "--client-listen=" + clientAddress,
+                        "--client-listen=" + clientAddress(),
                         "--peer-listen=" + peerAddress,
-                        "--http-listen=" + httpAddress);
+                        "--http-listen=" + httpAddress());
         String kvd = distribution.resolve("bin/kvd").toString();
         return Stream.concat(Stream.of(kvd), flags.stream()).toList();
     }
 
     @Override
-    public String id() {
-        return id;
-    }
-
-    @Override
-    public String clientAddress() {
-        return clientAddress;
-    }
-
-    @Override
-    public String httpAddress() {
-        return httpAddress;
-    }
-
-    @Override
-    public void start() {
+    void start() {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         Process started = started(builder.redirectOutput(Redirect.appendTo(log.toFile())));
         process = Optional.of(started);
@@ -89,32 +67,23 @@ final class ProcessNode implements Node {
     }
 
     @Override
-    public void kill() {
+    void kill() {
         process.ifPresent(running -> running.destroyForcibly().onExit().join());
     }
 
     @Override
-    public void pause() {
-        signal("STOP");
-    }
-
-    @Override
-    public void resume() {
-        signal("CONT");
-    }
-
-    private void signal(String name) {
+    void signal(String name) {
         String kill = "kill -" + name + " " + process.orElseThrow().pid();
         started(new ProcessBuilder("sh", "-c", kill)).onExit().join();
     }
 
     @Override
-    public boolean isAlive() {
+    boolean isAlive() {
         return process.filter(Process::isAlive).isPresent();
     }
 
     @Override
-    public String log() {
+    String log() {
         try {
             return Files.exists(log) ? Files.readString(log) : "";
         } catch (IOException unreadable) {
