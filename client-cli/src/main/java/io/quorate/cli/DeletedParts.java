@@ -8,6 +8,8 @@ import io.quorate.client.KvException;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.core.Reason;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /** Deletes a range that is too large for one change in parts, each of them as one change. */
 final class DeletedParts {
 
@@ -17,7 +19,7 @@ final class DeletedParts {
     private final Bytes end;
     private Bytes start;
     private int keys = KEYS_MAX;
-    private volatile long count;
+    private final AtomicLong count = new AtomicLong();
 
     DeletedParts(Kv store, Keys.Range range) {
         this.store = store;
@@ -27,7 +29,7 @@ final class DeletedParts {
 
     /** How many keys are deleted so far. */
     long count() {
-        return count;
+        return count.get();
     }
 
     /** Deletes the whole range, and returns the answer of the last part with the count of all. */
@@ -36,8 +38,8 @@ final class DeletedParts {
             Bytes next = next();
             try {
                 DeleteResult part = store.delete(Keys.between(start, next));
-                count = count + part.count();
-                if (next.equals(end)) return new DeleteResult(part.header(), count);
+                long all = count.addAndGet(part.count());
+                if (next.equals(end)) return new DeleteResult(part.header(), all);
                 start = next;
             } catch (KvException why) {
                 // Large values: fewer of them are in a change.

@@ -177,7 +177,7 @@ final class Failures {
     }
 
     private static String lookFirst(String verb) {
-        return switch (verb.split(" ")[0]) {
+        return switch (verb.split(" ", 2)[0]) {
             case "member", "transfer-leader" -> "See 'kvctl member list'";
             case "lease" -> "See 'kvctl lease list'";
             case "keyspace" -> "See 'kvctl keyspace list'";

@@ -53,6 +53,7 @@ final class OutputPipe {
         }
     }
 
+    @SuppressWarnings("restricted") // the launcher enables native access
     private static Optional<MethodHandle> poll() {
         Linker linker = Linker.nativeLinker();
         var type =

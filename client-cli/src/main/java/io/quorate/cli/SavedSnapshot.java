@@ -27,6 +27,7 @@ import java.util.List;
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 
     /** One of its files. */
+    @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
     record SavedFile(String name, long bytes, byte[] hash) {}
 
     /** The file is not a complete snapshot. The message says why. */

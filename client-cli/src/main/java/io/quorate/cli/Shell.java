@@ -59,6 +59,7 @@ final class Shell {
      * The shell reads its commands from standard input. A command that read it too would consume
      * them.
      */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
     static final class NoInput extends InputStream {
 
         @Override

@@ -50,6 +50,7 @@ public record Streams(
     }
 
     /** Asks the kernel if it can: {@code System.console} is slow to load. */
+    @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
     private static boolean isTerminal(int descriptor) {
         try {
             Path link = Path.of("/proc/self/fd/" + descriptor);

@@ -38,6 +38,7 @@ final class CallbackThreads implements Executor {
     /**
      * @param later runs a task {@link #STALL_MS} later
      */
+    @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // addThread raises the core size
     CallbackThreads(Executor later) {
         this.later = later;
         this.pool =

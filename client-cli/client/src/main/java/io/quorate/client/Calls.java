@@ -144,7 +144,7 @@ final class Calls {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
         var counting = counting(method, future);
-        future.of(new UnaryCall<>(core, method, request, machine, reader, counting));
+        future.begin(new UnaryCall<>(core, method, request, machine, reader, counting));
     }
 
     /**

@@ -121,7 +121,7 @@ public final class ClusterChanges {
         long deadline = System.nanoTime() + options.timeoutNanos();
         var machine = new CallMachine(core.routing(), CallKind.WRITE, deadline);
         var future = new Waiting.Future<T>();
-        future.of(new UnaryCall<>(core, method, request, machine, reader, future));
+        future.begin(new UnaryCall<>(core, method, request, machine, reader, future));
         return UserFuture.of(core, future);
     }
 }

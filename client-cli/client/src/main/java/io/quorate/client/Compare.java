@@ -34,6 +34,7 @@ public record Compare(Keys keys, Test test) {
     public sealed interface Test {
 
         /** Compares one of its numbers. */
+        @SuppressWarnings("AvoidCommonTypeNames") // programs use this name
         record Number(Field field, Relation relation, long operand) implements Test {}
 
         /** Compares its value. */

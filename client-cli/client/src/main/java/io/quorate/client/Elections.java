@@ -58,11 +58,14 @@ public final class Elections {
                     if (failure != null) won.completeExceptionally(failure);
                     else give(won, new Leadership(client, held.orElseThrow()));
                 });
-        return client.userFuture(won, Leadership::resign);
+        return client.userFuture(won, Elections::giveBack);
     }
 
     private static void give(CompletableFuture<Leadership> won, Leadership leadership) {
-        if (won.complete(leadership)) return;
+        if (!won.complete(leadership)) giveBack(leadership);
+    }
+
+    private static void giveBack(Leadership leadership) {
         var unused = leadership.resign();
     }
 

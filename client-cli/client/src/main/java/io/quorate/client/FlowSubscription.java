@@ -82,6 +82,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         deliver();
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only tasks that run in turn write it
     private void deliver() {
         while (!isOver && requested > 0 && !waiting.isEmpty()) {
             requested = requested - 1;

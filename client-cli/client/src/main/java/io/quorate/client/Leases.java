@@ -67,11 +67,14 @@ public final class Leases {
                     if (failure != null) held.completeExceptionally(failure);
                     else give(held, new HeldLease(client, kept));
                 });
-        return client.userFuture(held, HeldLease::release);
+        return client.userFuture(held, Leases::giveBack);
     }
 
     private static void give(CompletableFuture<HeldLease> held, HeldLease lease) {
-        if (held.complete(lease)) return;
+        if (!held.complete(lease)) giveBack(lease);
+    }
+
+    private static void giveBack(HeldLease lease) {
         var unused = lease.release();
     }
 

@@ -64,7 +64,11 @@ public final class Locks {
 
     private CompletableFuture<Optional<HeldLock>> taken(Acquisition.Wanted wanted) {
         return client.userFuture(
-                Acquisition.begun(client, wanted), late -> late.ifPresent(HeldLock::release));
+                Acquisition.begun(client, wanted), late -> late.ifPresent(Locks::giveBack));
+    }
+
+    private static void giveBack(HeldLock lock) {
+        var unused = lock.release();
     }
 
     private Acquisition.Wanted wanted(Bytes name, Optional<Duration> patience) {

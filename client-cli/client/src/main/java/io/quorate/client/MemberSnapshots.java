@@ -97,7 +97,7 @@ public final class MemberSnapshots {
                     }
                     long deadline = System.nanoTime() + options.timeoutNanos();
                     var machine = CallMachine.askOne(core.routing(), endpoint.get(), deadline);
-                    future.of(new UnaryCall<>(core, method, request, machine, reader, future));
+                    future.begin(new UnaryCall<>(core, method, request, machine, reader, future));
                 });
         return future;
     }

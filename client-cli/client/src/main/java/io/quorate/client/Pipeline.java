@@ -166,7 +166,8 @@ public final class Pipeline implements AutoCloseable {
                     operations.release();
                 };
         try {
-            return future.of(call.apply(new Ending<>(future, ended)));
+            future.begin(call.apply(new Ending<>(future, ended)));
+            return future;
         } catch (KvException notSent) {
             future.failed(notSent);
             ended.run();

@@ -68,11 +68,11 @@ final class Waiting {
     static <T> Future<T> begun(Function<Future<T>, Undertaking> call) {
         var future = new Future<T>();
         try {
-            return future.of(call.apply(future));
+            future.begin(call.apply(future));
         } catch (KvException notSent) {
             future.failed(notSent);
-            return future;
         }
+        return future;
     }
 
     /**
@@ -96,10 +96,9 @@ final class Waiting {
         }
 
         /** Begins the call that completes this. */
-        Future<T> of(Undertaking made) {
+        void begin(Undertaking made) {
             call = Optional.of(made);
             made.begin();
-            return this;
         }
 
         private void cancelCall() {

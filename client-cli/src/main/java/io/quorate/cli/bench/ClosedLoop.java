@@ -153,6 +153,7 @@ public final class ClosedLoop {
         }
 
         @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate") // only the target's thread writes it
         public void succeeded() {
             if (phase == Phase.MEASURING) {
                 long taken = System.nanoTime() - startedNanos;

@@ -60,7 +60,7 @@ public final class KvTarget {
     public Target puts() {
         return new Requests() {
             @Override
-            public void issue(long n, Completion done) {
+            public void issue(long n, Target.Completion done) {
                 client.put(Bytes.wrap(keyBytes(n)), values[(int) (n % VALUES)], new Ending(done));
             }
         };
@@ -70,7 +70,7 @@ public final class KvTarget {
     public Target gets() {
         return new Requests() {
             @Override
-            public void issue(long n, Completion done) {
+            public void issue(long n, Target.Completion done) {
                 client.get(Bytes.wrap(keyBytes(n)), new Ending(done));
             }
         };

@@ -111,10 +111,10 @@ final class ListTransactions {
             for (String list : lists.keySet()) reads.add(Txn.read(Keys.of(keys.apply(list))));
             TxnResult result = kv.txn(new Txn(List.of(), reads, List.of()));
             int i = 0;
-            for (String list : lists.keySet()) {
+            for (var list : lists.entrySet()) {
                 var found = ((TxnResult.Read) result.results().get(i++)).kvs().stream().findFirst();
-                lists.put(list, elements(found));
-                revisions.put(list, found.map(KeyValue::modRevision).orElse(0L));
+                list.setValue(elements(found));
+                revisions.put(list.getKey(), found.map(KeyValue::modRevision).orElse(0L));
             }
             return result.header().revision();
         }

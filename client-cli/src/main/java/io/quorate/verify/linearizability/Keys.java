@@ -10,6 +10,7 @@ import io.quorate.verify.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -54,7 +55,9 @@ final class Keys {
     }
 
     private static void spread(
-            Operation operation, List<Invocation> steps, TreeMap<String, List<Operation>> keys) {
+            Operation operation,
+            List<Invocation> steps,
+            NavigableMap<String, List<Operation>> keys) {
         for (int i = 0; i < steps.size(); i++) {
             Invocation step = steps.get(i);
             if (step.onlyKey().isEmpty()) continue;
@@ -69,7 +72,9 @@ final class Keys {
     }
 
     private static void spread(
-            Operation operation, Invocation.Range range, TreeMap<String, List<Operation>> keys) {
+            Operation operation,
+            Invocation.Range range,
+            NavigableMap<String, List<Operation>> keys) {
         if (!(operation.outcome() instanceof Outcome.Ok(Response response, long revision))
                 || !(response instanceof Response.Pairs(List<Response.Pair> pairs))) return;
         Map<String, Response.Pair> found = new TreeMap<>();

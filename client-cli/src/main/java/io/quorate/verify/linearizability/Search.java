@@ -39,6 +39,7 @@ final class Search<S> {
     }
 
     /** The placed operations, the resulting state, and the last operation if that was open. */
+    @SuppressWarnings("ArrayRecordComponent") // equals and hashCode read its elements
     private record Configuration(long[] placed, Object state, int lastOpen) {
 
         @Override

@@ -56,7 +56,7 @@ final class Replay {
         }
         placed.sort(
                 Comparator.comparingLong(placement::revisionOf)
-                        .thenComparing(operation -> operation.mayHaveWritten() ? 0 : 1));
+                        .thenComparingInt(operation -> operation.mayHaveWritten() ? 0 : 1));
         for (Operation operation : placed) play(operation);
     }
 

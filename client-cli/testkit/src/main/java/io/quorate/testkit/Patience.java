@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class Patience {
 
     /** Far more than a start takes, even on a busy machine. */
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final int PAGE_MILLIS = 2_000;

@@ -12,7 +12,7 @@ public final class Orphans {
     /** Kills this process if the JVM ends first. */
     public static void watch(Process process) {
         Process shell = atTheEnd("kill -KILL \"$1\"", Long.toString(process.pid()));
-        process.onExit().thenRun(shell::destroyForcibly);
+        var unused = process.onExit().thenRun(shell::destroyForcibly);
     }
 
     /**
