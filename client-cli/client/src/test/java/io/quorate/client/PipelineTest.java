@@ -101,15 +101,17 @@ final class PipelineTest extends ClientCases {
 
     @Test
     void whoAsksForMoreThanItHoldsWaitsUntilThereIsRoom() throws InterruptedException {
-        try (var pipeline = client().pipeline()) {
-            cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
-            for (int i = 0; i < Pipeline.UNANSWERED_MAX; i++) pipeline.get(KEY);
+        KvClient client = client();
+        try (var pipeline = client.pipeline()) {
+            var pause = new CompletableFuture<Void>();
+            client.execute(pause::join);
             var waiting = new Thread(() -> pipeline.get(KEY));
-            waiting.start();
-            long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-            while (waiting.getState() != Thread.State.WAITING) {
-                assertTrue(System.nanoTime() - end < 0, "it does not wait");
-                Thread.onSpinWait();
+            try {
+                for (int i = 0; i < Pipeline.UNANSWERED_MAX; i++) pipeline.get(KEY);
+                waiting.start();
+                await(() -> waiting.getState() == Thread.State.WAITING);
+            } finally {
+                pause.complete(null);
             }
             waiting.join(Duration.ofSeconds(60));
             assertEquals(Thread.State.TERMINATED, waiting.getState());
