@@ -90,7 +90,7 @@ final class CommandLineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defrag", "delet", "compakt", "flushall"})
+    @ValueSource(strings = {"defrag", "delet", "compakt", "flushall", "imprt"})
     void noHintLeadsToACommandThatTakesSomethingAway(String typed) {
         String err = Ran.kvctl(typed, "a").err();
         assertFalse(err.contains("did you mean"), err);

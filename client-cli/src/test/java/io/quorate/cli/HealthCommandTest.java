@@ -49,4 +49,15 @@ final class HealthCommandTest {
         cluster.member(1).meet(Behaviour.refuse(ErrorReason.UNSUPPORTED));
         assertTrue(kvctl(3, "health").startsWith("unavailable: "));
     }
+
+    @Test
+    void membersThatAreFarBehindAreNotHealthy() {
+        cluster.revision.set(20_000);
+        cluster.followersLag = 10_000;
+        kvctl(0, "health", "--all");
+        cluster.followersLag = 10_001;
+        assertEquals(
+                "degraded: n1 leads; n2 is catching up; n3 is catching up\n",
+                kvctl(1, "health", "--all"));
+    }
 }

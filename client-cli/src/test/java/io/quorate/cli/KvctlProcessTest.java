@@ -155,9 +155,11 @@ final class KvctlProcessTest {
     }
 
     @Test
-    void aShellIsInterruptedCommandByCommand() throws Exception {
+    void aShellIsInterruptedCommandByCommand(@TempDir Path state) throws Exception {
         member.meet(new Behaviour.ServeAndStaySilent());
-        Process process = onTerminal("shell", "--history", "none").start();
+        ProcessBuilder shell = onTerminal("shell", "--history", "none");
+        shell.environment().put("XDG_STATE_HOME", state.toString());
+        Process process = shell.start();
         var keys = process.getOutputStream();
         type(keys, "get k\r");
         await(process, () -> member.asked() > 0);
@@ -169,6 +171,7 @@ final class KvctlProcessTest {
         assertEquals(0, process.waitFor(), screen);
         assertTrue(screen.contains("kvctl get: interrupted"), screen);
         assertTrue(screen.contains("stored, revision 1"), screen);
+        assertTrue(Files.notExists(state.resolve("quorate")), "no history was asked for");
     }
 
     private static void type(OutputStream keys, String text) throws IOException {

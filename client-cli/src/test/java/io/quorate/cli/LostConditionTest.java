@@ -11,8 +11,6 @@ import io.quorate.v1.OperationOutcome;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.Map;
-
 final class LostConditionTest {
 
     /** With exit code 0, two callers could both take the key for their own. */
@@ -23,9 +21,7 @@ final class LostConditionTest {
             var lost =
                     new Behaviour.Refuse(ErrorReason.ANSWER_NOT_KEPT, OperationOutcome.DONE, "", 0);
             cluster.member(1).meet(lost);
-            var environment =
-                    Map.of("KVCTL_ENDPOINTS", cluster.member(1).address(), "KVCTL_TIMEOUT", "60s");
-            Ran ran = Ran.with(environment, new byte[0], words.split("\\|", -1));
+            Ran ran = Ran.at(cluster.member(1), words.split("\\|", -1));
             assertEquals(ExitCode.OUTCOME_UNKNOWN, ran.code(), ran.err());
             assertTrue(ran.err().contains("whether the condition held"), ran.err());
         }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -85,11 +86,13 @@ final class OptionEffectsTest {
 
     @ParameterizedTest
     @MethodSource("effects")
-    void theOptionHasItsEffect(Effect effect) throws IOException {
+    void theOptionHasItsEffect(Effect effect) throws Exception {
         String without = effect.command() + " " + effect.without();
         String with = effect.command() + " " + effect.with();
         if (effect.kind().equals("see")) {
             assertTrue(source(effect.evidence()).contains(effect.option()), with);
+        } else if (effect.kind().equals("ends")) {
+            assertEndsOnlyWith(effect, without, with);
         } else if (effect.kind().equals("shows")) {
             assertOnlyWith(effect, shown(without), shown(with));
         } else if (!effect.evidence().isEmpty()) {
@@ -107,17 +110,40 @@ final class OptionEffectsTest {
         assertTrue(evidence.test(with), effect + ": " + with);
     }
 
-    private static String source(String test) throws IOException {
+    /** The line with the option runs twice while the other one does not end. */
+    private void assertEndsOnlyWith(Effect effect, String without, String with) throws Exception {
+        var end = new Interruption();
+        var endless = new FutureTask<>(() -> run(without, end));
+        Thread.ofPlatform().daemon().start(endless);
+        try {
+            for (int i = 0; i < 2; i++) {
+                String shown = run(with, new Interruption());
+                assertTrue(shown.contains(effect.evidence()), shown);
+            }
+            assertFalse(endless.isDone(), without);
+        } finally {
+            end.interrupt();
+            endless.get();
+        }
+    }
+
+    /** The text of the test CLASS#METHOD. */
+    private static String source(String name) throws IOException {
+        String[] parts = name.split("#", 2);
+        String test = parts[0];
         String folder =
                 test.endsWith("IT")
                         ? "../deploy/src/test/java/io/quorate/deploy"
                         : "src/test/java/io/quorate/cli";
-        return Files.readString(Path.of(folder, test + ".java"));
+        String text = Files.readString(Path.of(folder, test + ".java"));
+        int start = text.indexOf("void " + parts[1] + "(");
+        assertTrue(start >= 0, "there is no test " + name);
+        return text.substring(start, text.indexOf("\n    }\n", start));
     }
 
     private String sent(String line) throws IOException {
         try (var member = new NoteTaker()) {
-            Ran ran = kvctl(member.address(), line);
+            Ran ran = kvctl(member.address(), line, new Interruption());
             List<String> notes = member.notes();
             assertFalse(notes.isEmpty(), line + ": " + ran.err());
             return notes.toString();
@@ -125,27 +151,50 @@ final class OptionEffectsTest {
     }
 
     private String shown(String line) throws IOException {
-        if (SHOWN.containsKey(line)) return SHOWN.get(line);
+        if (!SHOWN.containsKey(line)) SHOWN.put(line, run(line, new Interruption()));
+        return SHOWN.get(line);
+    }
+
+    /** What a line prints, and what it leaves behind. */
+    private String run(String line, Interruption end) throws IOException {
         try (var cluster = new FakeCluster(1)) {
             cluster.locksAreTaken = true; // It ignores fences, which verify would find.
-            kvctl(cluster.member(1).address(), "put k 1");
-            Ran ran = kvctl(cluster.member(1).address(), line);
-            String end = "exit " + ran.code() + ", holds " + cluster.keyCount() + " keys";
-            SHOWN.put(line, ran.out() + ran.err() + end);
-            return SHOWN.get(line);
+            Ran.at(cluster.member(1), "put", "k", "1");
+            Ran.at(cluster.member(1), "lease", "grant", "--id", "7", "1h");
+            Ran ran = kvctl(cluster.member(1).address(), line, end);
+            String left =
+                    "exit %d, holds %d keys, saved %d bytes"
+                            .formatted(ran.code(), cluster.keyCount(), file().toFile().length());
+            return ran.out() + ran.err() + left;
         }
     }
 
-    private Ran kvctl(String address, String line) throws IOException {
+    private Path file() {
+        return directory.resolve("file");
+    }
+
+    private String saved(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "", ""), text).toString();
+    }
+
+    private Ran kvctl(String address, String line, Interruption end) throws IOException {
         Token token = Token.of(Floors.NONE.afterWrite(new Floors.Place(1, 0, 5)));
-        Path session = Files.writeString(directory.resolve("session"), token.toString());
         var fence = new Fence("", Bytes.utf8("lock/1"), 1);
-        var made = Map.of("SESSION", session.toString(), "FENCE", fence.toString());
+        var made =
+                Map.of(
+                        "SESSION",
+                        saved(token.toString()),
+                        "FENCE",
+                        fence.toString(),
+                        "FILE",
+                        file().toString(),
+                        "HISTORY",
+                        saved("quorate-history 1\ni 0 0 0 0 10 put k v\ne 0 20 ok 1 stored\n"));
         String[] words =
                 Stream.of(line.split(" +"))
                         .map(word -> made.getOrDefault(word, word.replace('_', ' ')))
                         .toArray(String[]::new);
         var environment = Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s");
-        return Ran.with(environment, "a\tb\n".getBytes(UTF_8), words);
+        return Ran.until(end, environment, "a\tb\n".getBytes(UTF_8), words);
     }
 }

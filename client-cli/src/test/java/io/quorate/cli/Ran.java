@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.quorate.fake.FakeMember;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
@@ -15,10 +17,23 @@ record Ran(int code, byte[] outBytes, String err) {
         return with(Map.of(), new byte[0], args);
     }
 
+    /** With time enough for a busy machine. */
+    static Ran at(FakeMember member, String... args) {
+        return with(
+                Map.of("KVCTL_ENDPOINTS", member.address(), "KVCTL_TIMEOUT", "60s"),
+                new byte[0],
+                args);
+    }
+
     static Ran with(Map<String, String> environment, byte[] in, String... args) {
+        return until(new Interruption(), environment, in, args);
+    }
+
+    static Ran until(Interruption end, Map<String, String> environment, byte[] in, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
-        int code = Kvctl.run(args, streams(environment, in, out, err, false));
+        Streams streams = streams(environment, in, out, err, false);
+        int code = Kvctl.run(args, streams, end, new Clients.OfOneCommand());
         return new Ran(code, out.toByteArray(), err.toString());
     }
 

@@ -218,6 +218,12 @@ class MovingDataIT {
     }
 
     @Test
+    void aPrefixChoosesAmongTheKeysOfADump() {
+        kvctl(0, "import --prefix k1", lines(11, "v"));
+        assertEquals(Set.of(utf8("k1"), utf8("k10")), held().keySet());
+    }
+
+    @Test
     void aDumpThatIsDamagedAtItsEndChangesNothing() {
         assertHas("line 301", kvctl(1, "import", lines(300, "v") + "{\"key").err());
         assertEquals(Map.of(), held());

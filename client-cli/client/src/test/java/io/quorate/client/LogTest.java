@@ -77,4 +77,20 @@ final class LogTest extends ClientCases {
                 "WARN The lock nightly job is lost: the key that held the lock is gone",
                 lines.take());
     }
+
+    @Test
+    void aListenerThatThrowsIsLogged() throws InterruptedException {
+        var broken =
+                new WatchListener() {
+                    @Override
+                    public void updated(WatchUpdate update) {
+                        throw new IllegalStateException("on purpose");
+                    }
+
+                    @Override
+                    public void ended(KvException why) {}
+                };
+        client(PATIENCE, cluster.addresses()).watch(WatchQuery.key(KEY), broken);
+        assertEquals("WARN A listener threw an exception, so it gets no more calls", lines.take());
+    }
 }

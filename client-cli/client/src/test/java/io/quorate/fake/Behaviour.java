@@ -3,8 +3,11 @@ package io.quorate.fake;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
-/** What a member does with one request, instead of serving it. */
+/** What a member does with one request. */
 public sealed interface Behaviour {
+
+    /** Serves it, so that a later request meets the next behaviour. */
+    record Serve() implements Behaviour {}
 
     /** Refuses, in the protocol's words; names a leader if it is asked to. */
     record Refuse(ErrorReason reason, OperationOutcome outcome, String leaderAddress, long retryMs)
@@ -24,6 +27,11 @@ public sealed interface Behaviour {
 
     /** Of a range: answers with the first page, then resets the connection. */
     record PageAndCut() implements Behaviour {}
+
+    /** Leaves the outcome of a write unknown, and the connection open. */
+    static Behaviour loseTrack() {
+        return new FailPlainly(io.grpc.Status.INTERNAL);
+    }
 
     static Behaviour refuse(ErrorReason reason) {
         return new Refuse(reason, OperationOutcome.NOT_DONE, "", 0);

@@ -2,6 +2,7 @@ package io.quorate.fake;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.Event;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.Standing;
@@ -31,7 +32,7 @@ public final class FakeCluster implements AutoCloseable {
             ByteString.unsignedLexicographicalComparator();
 
     final ConcurrentSkipListMap<ByteString, KeyValue> map = new ConcurrentSkipListMap<>(ORDER);
-    final AtomicLong revision = new AtomicLong();
+    public final AtomicLong revision = new AtomicLong();
 
     /** What each key was before its last change. */
     final Map<ByteString, KeyValue> superseded = new ConcurrentHashMap<>();
@@ -79,6 +80,9 @@ public final class FakeCluster implements AutoCloseable {
 
     /** So many revisions less than the cluster has its members' snapshots have. */
     public volatile long snapshotsLag;
+
+    /** How many revisions the followers lack, by their status. */
+    public volatile long followersLag;
 
     final long id;
     private final List<FakeMember> members = new ArrayList<>();
@@ -139,11 +143,11 @@ public final class FakeCluster implements AutoCloseable {
         leaderAnswers = sender;
     }
 
-    /** How many watches are open. */
     public int statusesTold() {
         return statusesTold.get();
     }
 
+    /** How many watches are open. */
     public int watchCount() {
         return watchers.size();
     }
@@ -171,6 +175,16 @@ public final class FakeCluster implements AutoCloseable {
         long next = revision.incrementAndGet();
         tell(Event.Type.DELETE, KeyValue.newBuilder().setKey(key).setModRevision(next).build());
         return true;
+    }
+
+    /** Deletes a key, or those of a range that has an end, and counts them. */
+    long delete(DeleteRequest request) {
+        var range = request.getRange();
+        var keys =
+                request.hasRange()
+                        ? map.subMap(range.getStart(), range.getEnd()).keySet()
+                        : List.of(request.getKey());
+        return keys.stream().filter(this::delete).count();
     }
 
     private void tell(Event.Type type, KeyValue kv) {

@@ -33,9 +33,10 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+        long lag = member.leads() ? 0 : cluster.followersLag;
         var response =
                 StatusResponse.newBuilder()
-                        .setHeader(member.header(cluster.revision.get()))
+                        .setHeader(member.header(cluster.revision.get() - lag))
                         .setVersion("0.1.0")
                         .setEngine("raft")
                         .setRole(member.leads() ? Role.LEADER : Role.FOLLOWER)

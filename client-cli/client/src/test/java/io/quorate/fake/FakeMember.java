@@ -36,6 +36,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -250,8 +251,8 @@ public final class FakeMember {
     /** Serves a request, or does what the script says instead. */
     <R> void serve(boolean write, StreamObserver<R> answer, Effect<R> effect) {
         asked.incrementAndGet();
-        switch (script.poll()) {
-            case null -> {
+        switch (Objects.requireNonNullElseGet(script.poll(), Behaviour.Serve::new)) {
+            case Behaviour.Serve() -> {
                 if (write && !leads()) {
                     answer.onError(notLeader());
                     return;
@@ -325,10 +326,10 @@ public final class FakeMember {
                     true,
                     answer,
                     () -> {
-                        boolean was = cluster.delete(request.getKey());
+                        long deleted = cluster.delete(request);
                         return DeleteResponse.newBuilder()
                                 .setHeader(header(cluster.revision.get()))
-                                .setDeleted(was ? 1 : 0)
+                                .setDeleted(deleted)
                                 .build();
                     });
         }

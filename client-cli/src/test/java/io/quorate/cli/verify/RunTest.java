@@ -1,9 +1,12 @@
 package io.quorate.cli.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeCluster;
 import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
@@ -38,11 +41,26 @@ final class RunTest {
         assertEquals(found, store.take(client, new Invocation.Get("k", Level.LINEARIZABLE)));
     }
 
-    @Test
-    void aRunThatSawTooLittleSaysSo() {
+    private Run run() {
         var addresses = List.of(cluster.member(1).address());
         var settings = new Run.Settings(addresses, "p/", 1, 1, Duration.ZERO, Model.ALL, 1);
-        var run = new Run(client, settings);
+        return new Run(client, settings);
+    }
+
+    /** A leader that dies between two rounds must not cost the verdict. */
+    @Test
+    void aRunAsksThreeTimesForItsLease() throws InterruptedException {
+        Behaviour lost = Behaviour.loseTrack();
+        cluster.member(1).meet(lost, lost);
+        run().run();
+        assertEquals(1, cluster.granted());
+        cluster.member(1).meet(lost, lost, lost);
+        assertThrows(OutcomeUnknownException.class, run()::run);
+    }
+
+    @Test
+    void aRunThatSawTooLittleSaysSo() {
+        Run run = run();
         var recorder = new HistoryRecorder();
         assertEquals(Optional.of("no write was acknowledged"), run.weakness(recorder.history()));
         int put = recorder.invoked(1, 0, new Invocation.Put("k", "v"));

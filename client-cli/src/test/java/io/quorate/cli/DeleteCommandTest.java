@@ -1,0 +1,30 @@
+package io.quorate.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.fake.Behaviour;
+import io.quorate.fake.FakeCluster;
+import io.quorate.fake.FakeMember;
+import io.quorate.v1.ErrorReason;
+
+import org.junit.jupiter.api.Test;
+
+final class DeleteCommandTest {
+
+    @Test
+    void aRangeThatIsDeletedInPartSaysHowFarItCame() {
+        try (var cluster = new FakeCluster(1)) {
+            FakeMember member = cluster.member(1);
+            member.pageKeys(1_000);
+            Ran.at(member, "bench", "load", "--pipeline", "--keys", "5001", "--value-size", "0");
+            var serve = new Behaviour.Serve();
+            member.meet(Behaviour.refuse(ErrorReason.TOO_LARGE), serve, serve);
+            member.meet(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
+            Ran ran = Ran.at(member, "delete", "--prefix", "bench");
+            assertEquals(ExitCode.OUTCOME_UNKNOWN, ran.code(), ran.err());
+            assertTrue(ran.err().contains("5000 keys are deleted"), ran.err());
+            assertEquals(1, cluster.keyCount());
+        }
+    }
+}
