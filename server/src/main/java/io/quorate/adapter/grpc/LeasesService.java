@@ -21,6 +21,7 @@ import io.quorate.v1.RevokeLeaseRequest;
 import io.quorate.v1.RevokeLeaseResponse;
 import io.quorate.v1.TimeToLiveRequest;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
@@ -61,13 +62,14 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     /**
-     * Takes the next request only when the last one is answered. So a client that does not read its
-     * answers has at most one request under way.
+     * Takes the next request only when the last one is answered, and serves it only when that
+     * answer has left. So a client that does not read has at most one answer waiting here.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {
         var call = (ServerCallStreamObserver<LeaseResponse>) responses;
         call.disableAutoRequest();
+        call.setOnReadyThreshold(1);
         call.request(1);
         return new KeepAlives(call);
     }
@@ -75,6 +77,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private final class KeepAlives implements StreamObserver<KeepLeaseRequest> {
 
         private final ServerCallStreamObserver<LeaseResponse> call;
+        private Optional<Command> waiting = Optional.empty();
         private boolean isUnderWay;
         private boolean isLast;
         private boolean isEnded;
@@ -82,12 +85,20 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         KeepAlives(ServerCallStreamObserver<LeaseResponse> call) {
             this.call = call;
             call.setOnCancelHandler(() -> isEnded = true);
+            call.setOnReadyHandler(this::serve);
         }
 
         @Override
         public void onNext(KeepLeaseRequest request) {
             isUnderWay = true;
-            var keep = new Command.KeepLease(request.getLease());
+            waiting = Optional.of(new Command.KeepLease(request.getLease()));
+            serve();
+        }
+
+        private void serve() {
+            if (waiting.isEmpty() || !call.isReady()) return;
+            Command keep = waiting.get();
+            waiting = Optional.empty();
             command(keep, answers(), LeasesService.this::leased);
         }
 

@@ -49,6 +49,20 @@ final class LeasesServiceTest {
     }
 
     @Test
+    void aClientThatDoesNotReadIsServedNoFurtherUntilItDoes() {
+        call.stopReading();
+        keep(1);
+        served.settle();
+        assertEquals(List.of(), kept());
+        assertEquals(1, call.requested);
+        call.readOn();
+        call.readOn();
+        served.settle();
+        assertEquals(List.of(1L), kept());
+        assertEquals(2, call.requested);
+    }
+
+    @Test
     void aStreamEndsAfterTheAnswerToItsLastRequest() {
         keep(1);
         requests.onCompleted();
