@@ -93,7 +93,16 @@ class ConsoleIT {
             assertShowsWhatThisNodeHas(browser);
             leader.resume();
             browser.await(text("state", "degraded"));
+            assertAMemberThatIsDownHidesNoDifference(browser);
         }
+    }
+
+    /** From now on the page reads another digest for each member. */
+    private static void assertAMemberThatIsDownHidesNoDifference(Chromium browser) {
+        browser.evaluate(
+                "window.parse = JSON.parse, JSON.parse = text => parse(text,"
+                        + " function (name, value) { return name === 'digest' ? this.id : value })");
+        browser.await(text("state", "states differ"));
     }
 
     private static String page(KvdProcess node) {

@@ -41,6 +41,7 @@ class ConsoleWritesIT {
                 leavesAKeyBehindWithItsKeyspace(browser);
                 putsAnother(browser);
                 deletesIt(browser);
+                knowsNothingOfAWriteWhoseAnswerIsLost(browser);
             }
             refusesOthers(leader);
             String atLeader = "http://" + leader.httpAddress() + "/console";
@@ -107,6 +108,23 @@ class ConsoleWritesIT {
                 "Delete it?", browser.evaluate("document.querySelector('.danger').textContent"));
         browser.evaluate("document.querySelector('.danger').click()");
         browser.await("document.querySelectorAll('#keys button').length === 0");
+    }
+
+    /** The node does the write. Then a proxy answers in its place, or the answer breaks off. */
+    private static void knowsNothingOfAWriteWhoseAnswerIsLost(Chromium browser) {
+        browser.evaluate("window.direct = fetch");
+        for (String answer :
+                List.of(
+                        "'Bad Gateway', {status: 502}",
+                        "new ReadableStream({start: body => body.error()})")) {
+            browser.evaluate(
+                    "window.fetch = (...asked) => direct(...asked)"
+                            + ".then(() => new Response("
+                            + answer
+                            + "))");
+            create(browser, "lost", "answer");
+            browser.await(outcome("Outcome unknown: "));
+        }
     }
 
     private static void create(Chromium browser, String key, String value) {

@@ -1,6 +1,6 @@
 // Puts and deletes keys, if the node that serves the page allows it (--console-writes).
 
-import {base64Of, byId, element, whole} from "./text.js";
+import {base64Of, byId, element, whole, write} from "./text.js";
 
 let isOn = false;
 
@@ -22,29 +22,33 @@ function outcome(answer) {
 
 async function send(path, parameters, body) {
   let answer;
+  let text;
   try {
     answer = await fetch(`/console/${path}?${new URLSearchParams(parameters)}`, {
       method: "POST",
       headers: {"Content-Type": "application/octet-stream"},
       body,
     });
+    text = await answer.text();
   } catch {
     return {outcome: "unknown", why: "this node does not answer"};
   }
-  const text = await answer.text();
   try {
     return JSON.parse(text);
   } catch {
-    // The node refused the request before it looked at the change.
-    return {outcome: "not done", why: text.trim()};
+    // Only a 4xx says that nobody looked at the change. A proxy sends a 5xx if the answer is lost.
+    const isRefused = answer.status >= 400 && answer.status < 500;
+    return isRefused
+      ? {outcome: "not done", why: text.trim()}
+      : {outcome: "unknown", why: `HTTP status ${answer.status}`};
   }
 }
 
 export async function change(path, parameters, body) {
+  write("outcome", "");
   const answer = await send(path, parameters, body);
   const [className, words] = outcome(answer);
-  byId("outcome").textContent = words;
-  byId("outcome").className = className;
+  write("outcome", words, className);
   return answer.outcome === "done";
 }
 

@@ -92,14 +92,14 @@ function judged(members, leader) {
       : missing];
   }
   if (!isQuorate) return ["no quorum", "bad", missing];
+  if (!compared.isAlike) {
+    return ["states differ", "bad", `The members hold different states at entry ${whole(compared.entry)}.`];
+  }
   if (down.length) {
     const spare = votersUp - needed;
     return ["degraded", "warn", `${names(down)} ${down.length === 1 ? "does" : "do"} not answer. `
       + "Everything works"
       + (spare > 0 ? `, and ${spare} more may fail.` : "; if another fails, writes stop.")];
-  }
-  if (!compared.isAlike) {
-    return ["states differ", "bad", `The members hold different states at entry ${whole(compared.entry)}.`];
   }
   return ["healthy", "good", ""];
 }
