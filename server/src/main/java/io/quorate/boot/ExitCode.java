@@ -18,6 +18,7 @@ public enum ExitCode {
 
     /** The exit code for a failure that ends the process. */
     static ExitCode of(Throwable broken) {
+        if (broken instanceof CannotStart) return CANNOT_START;
         for (Throwable each = broken; each != null; each = each.getCause()) {
             if (each instanceof OutOfMemoryError) return OUT_OF_MEMORY;
         }

@@ -45,7 +45,7 @@ public final class Main {
         System.setProperty("quorate.log.level", config.logLevel().name().toLowerCase(Locale.ROOT));
         Logger log = LoggerFactory.getLogger(Main.class);
         try {
-            Node node = Node.start(config, broken -> halt(log, broken));
+            var node = Restarting.start(ItsCluster.of(config), broken -> halt(log, broken));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         } catch (CannotStart why) {
             log.debug("cannot start", why);
@@ -58,7 +58,7 @@ public final class Main {
     }
 
     /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */
-    private static void stop(Node node) {
+    private static void stop(Restarting node) {
         node.close();
         Runtime.getRuntime().halt(ExitCode.DONE.code());
     }

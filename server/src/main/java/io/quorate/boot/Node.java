@@ -92,12 +92,12 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a node.
      *
+     * @param config with the cluster that {@link ItsCluster} has found
      * @param fatal learns of failures that no node survives; it must end the process
      * @throws CannotStart if the data directory or an address is not available; the process should
      *     end
      */
-    public static Node start(KvdConfig given, Consumer<Throwable> fatal) throws CannotStart {
-        KvdConfig config = ItsCluster.of(given);
+    public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
         var metrics = new NodeMetrics(config.id(), Version.current());
         Storage storage = Storage.open(config, Measuring.store(metrics));
         storage.directory().warnings().forEach(LOG::warn);
@@ -137,7 +137,7 @@ public final class Node implements AutoCloseable {
         this.journal =
                 new JournalThread(
                         storage.journal(),
-                        Reserve.of(storage.directory().path()),
+                        Reserve.of(storage.directory().path(), this::isStoppedByQuota),
                         new JournalPosts(loop, figures, metrics, fatal));
         var entrance = new Entrance(config, storage, loop, eventLoop, happenings);
         Belonging belonging = entrance.belonging();
@@ -246,6 +246,11 @@ public final class Node implements AutoCloseable {
                         config.advertisePeer().host()));
     }
 
+    /** Whether the store takes no writes until this node is started again. */
+    boolean isStoppedByQuota() {
+        return storage.stores().isStoppedByQuota();
+    }
+
     private NodeReading reading() {
         return new NodeReading(
                 loop.status(),
@@ -326,6 +331,7 @@ public final class Node implements AutoCloseable {
             journal.close();
             loops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
             pool.close();
+            metrics.close();
             if (!states.hasEndedWithin(Duration.ofSeconds(STOP_SECONDS_MAX))) {
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"

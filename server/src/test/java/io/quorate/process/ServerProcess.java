@@ -109,6 +109,10 @@ final class ServerProcess implements AutoCloseable {
         return httpPort;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }

@@ -1,8 +1,16 @@
 package io.quorate.adapter.file;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,6 +32,8 @@ public final class Reserve {
      */
     private static final long MARGIN_BYTES = 32L << 20;
 
+    private static final int PIECE_BYTES = 1 << 20;
+
     private final LongSupplier freeBytes;
     private boolean isThere = true;
 
@@ -31,9 +41,32 @@ public final class Reserve {
         this.freeBytes = freeBytes;
     }
 
-    /** The reserve on the file system of a directory. */
-    public static Reserve of(Path directory) {
-        return new Reserve(() -> freeBytes(directory));
+    /**
+     * The reserve on the file system of a directory.
+     *
+     * @param isOverQuota whether a quota is used up that the file system's figures do not show
+     */
+    public static Reserve of(Path directory, BooleanSupplier isOverQuota) {
+        return new Reserve(() -> isOverQuota.getAsBoolean() ? 0 : freeBytes(directory));
+    }
+
+    /**
+     * Whether a directory has enough room to take writes again, under every kind of quota. This is
+     * slow: it writes a file of that size, which loses its name at once. The bytes are random,
+     * because a file system may compress them.
+     */
+    public static boolean canBeWritten(Path directory) {
+        var piece = new byte[PIECE_BYTES];
+        ThreadLocalRandom.current().nextBytes(piece);
+        try (var trial =
+                FileChannel.open(directory.resolve("trial"), CREATE, WRITE, DELETE_ON_CLOSE)) {
+            long at = 0;
+            while (at < BYTES + MARGIN_BYTES) at += trial.write(ByteBuffer.wrap(piece), at);
+            trial.force(false);
+            return true;
+        } catch (IOException noRoom) {
+            return false;
+        }
     }
 
     /** A reserve on a disk that is never full. */

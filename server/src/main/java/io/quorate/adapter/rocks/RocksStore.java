@@ -214,6 +214,23 @@ public final class RocksStore implements Store {
         }
     }
 
+    /**
+     * Whether a flush or a compaction has met a used-up quota. RocksDB then serves reads, but takes
+     * no write until it is opened again. It names the cause only to a writer.
+     */
+    boolean isStoppedByQuota() {
+        if (!leases.tryTake()) return false;
+        try (var nothing = new WriteBatch()) {
+            if (db.getLongProperty("rocksdb.background-errors") > 0)
+                db.write(writeOptions, nothing);
+            return false;
+        } catch (RocksDBException failure) {
+            return isOverQuota(failure);
+        } finally {
+            leases.giveBack();
+        }
+    }
+
     boolean isClosed() {
         return look((_, _) -> true).isEmpty();
     }
@@ -285,12 +302,16 @@ public final class RocksStore implements Store {
                 || isNoSpace(failure);
     }
 
-    /** RocksDB has a code for a full disk, but for a used-up quota only the system's message. */
     static boolean isNoSpace(RocksDBException failure) {
         boolean isFull =
                 failure.getStatus() != null
                         && failure.getStatus().getSubCode() == Status.SubCode.NoSpace;
-        return isFull || String.valueOf(failure.getMessage()).contains("quota exceeded");
+        return isFull || isOverQuota(failure);
+    }
+
+    /** RocksDB has a code for a full disk, but for a used-up quota only the system's message. */
+    private static boolean isOverQuota(RocksDBException failure) {
+        return String.valueOf(failure.getMessage()).contains("quota exceeded");
     }
 
     static InvariantViolation failed(String what, RocksDBException failure) {

@@ -40,6 +40,11 @@ public final class RocksStores implements Stores {
         return opened.stream().flatMap(store -> RocksFigures.of(store).stream()).findFirst();
     }
 
+    /** Whether a used-up disk quota has stopped an open database for good. Any thread may ask. */
+    public boolean isStoppedByQuota() {
+        return opened.stream().anyMatch(RocksStore::isStoppedByQuota);
+    }
+
     @Override
     public Store open(String directory) throws CannotOpen {
         RocksStore store = RocksOpening.open(root.resolve(directory), limits, listener);

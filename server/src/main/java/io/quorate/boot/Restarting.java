@@ -1,0 +1,82 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.file.Reserve;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs a node, and starts it again in this process if a disk quota has stopped its store and there
+ * is room again. RocksDB goes on by itself after a full disk, but after a used-up quota only a new
+ * opening helps. That loses what the store has in memory, so the node replays its journal, as at
+ * any start. Any thread may close it.
+ */
+final class Restarting implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Restarting.class);
+
+    /** The time between two looks at the store. */
+    private static final Duration LOOK = Duration.ofSeconds(2);
+
+    /**
+     * The least time between two restarts. A large compaction may use up the quota again at once,
+     * and the node should then mostly serve reads.
+     */
+    private static final Duration REST = Duration.ofMinutes(1);
+
+    private final KvdConfig config;
+    private final Consumer<Throwable> fatal;
+    private final Thread thread = Thread.ofPlatform().name("restarting").unstarted(this::run);
+
+    /** Empty while the next node starts, because the heap may be too small for two. */
+    private volatile Optional<Node> node;
+
+    private volatile boolean isClosed;
+
+    private Restarting(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
+        this.config = config;
+        this.fatal = fatal;
+        this.node = Optional.of(Node.start(config, fatal));
+    }
+
+    /** Starts a node as {@link Node#start} does. */
+    static Restarting start(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
+        var restarting = new Restarting(config, fatal);
+        restarting.thread.start();
+        return restarting;
+    }
+
+    private void run() {
+        try {
+            while (!isClosed) {
+                Thread.sleep(LOOK);
+                boolean isStopped = node.filter(Node::isStoppedByQuota).isPresent();
+                if (isStopped && Reserve.canBeWritten(config.dataDir())) {
+                    restart();
+                    Thread.sleep(REST);
+                }
+            }
+        } catch (CannotStart | InterruptedException | RuntimeException | Error broken) {
+            fatal.accept(broken);
+        }
+    }
+
+    private synchronized void restart() throws CannotStart {
+        if (isClosed) return;
+        LOG.warn("a disk quota stopped the store, and there is room again: this node restarts");
+        node.ifPresent(Node::close);
+        node = Optional.empty();
+        node = Optional.of(Node.start(config, fatal));
+    }
+
+    /** Stops the node, after a restart that is under way. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        node.ifPresent(Node::close);
+    }
+}
