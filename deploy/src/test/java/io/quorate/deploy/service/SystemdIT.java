@@ -2,6 +2,7 @@ package io.quorate.deploy.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,6 +29,11 @@ class SystemdIT {
         assertEquals("", complaints(unit));
         String slipped = unit.replace("RestartPreventExitStatus", "RestartPreventsExitStatus");
         assertNotEquals("", complaints(slipped), "a slip is found");
+    }
+
+    @Test
+    void systemdDoesNotGiveUpAfterQuickStarts() throws IOException {
+        assertTrue(Files.readAllLines(UNIT).contains("StartLimitIntervalSec=0"));
     }
 
     /** It is checked that the program is there, so that has to be the one under test. */
