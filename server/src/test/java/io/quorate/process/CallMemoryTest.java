@@ -1,7 +1,10 @@
 package io.quorate.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.util.Collections.nCopies;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -10,6 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.quorate.process.Crowd.Manners;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
@@ -25,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A server with the memory that it is shipped with, and far more calls at once than fit into it.
@@ -137,6 +144,29 @@ class CallMemoryTest {
             assertTyped(readers);
             assertEquals(3 * readers.done(), readers.answers());
         }
+    }
+
+    /** Each stream waits for room for its first answers, and has a window of requests behind. */
+    @Test
+    void streamsThatSendAheadWithoutReadingDoNotUseUpTheMemory() {
+        var get = PipelineOperation.newBuilder().setGet((GetRequest) get(0));
+        var put =
+                PipelineOperation.newBuilder()
+                        .setPut(
+                                PutRequest.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8("ahead"))
+                                        .setValue(LARGE.substring(0, 100 << 10)));
+        List<Message> requests =
+                new ArrayList<>(
+                        nCopies(20, PipelineRequest.newBuilder().addOperations(get).build()));
+        requests.addAll(nCopies(5, PipelineRequest.newBuilder().addOperations(put).build()));
+        int logged = server.log().length();
+        try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
+            senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
+            server.await("ended", () -> senders.ended() > 0);
+            assertServes();
+        }
+        assertFalse(server.log().substring(logged).contains("OutOfMemoryError"), server::log);
     }
 
     private boolean isDone(MethodDescriptor<?, ?> what, Message request) {

@@ -85,6 +85,15 @@ final class Crowd implements AutoCloseable {
     /** Has so many make a call at once. */
     void call(
             int count, Manners manners, MethodDescriptor<?, ?> what, IntFunction<Message> request) {
+        stream(count, manners, what, caller -> List.of(request.apply(caller)));
+    }
+
+    /** The same with several requests for each call, sent without waiting for answers. */
+    void stream(
+            int count,
+            Manners manners,
+            MethodDescriptor<?, ?> what,
+            IntFunction<List<Message>> requests) {
         MethodDescriptor<Message, Long> method =
                 MethodDescriptor.<Message, Long>newBuilder()
                         .setType(what.getType())
@@ -98,7 +107,7 @@ final class Crowd implements AutoCloseable {
             call.start(new Caller(call), new Metadata());
             if (manners == Manners.READS) call.request(1);
             else waiting.add(call);
-            call.sendMessage(request.apply(i));
+            requests.apply(i).forEach(call::sendMessage);
             call.halfClose();
         }
     }

@@ -21,6 +21,9 @@ final class AnswerRoom {
     /** The least time between two looks at the buffers. */
     private static final long LOOK_NANOS_MIN = 500_000;
 
+    /** Answers, and the requests that services have asked for, take this multiple of the room. */
+    private static final double OVERRUN = 1.5;
+
     private final long bytesMax;
     private final LongSupplier inBuffers;
     private final LongSupplier clock;
@@ -62,6 +65,11 @@ final class AnswerRoom {
     /** The bytes of answers that were read, or sent and not taken yet. */
     long held() {
         return gathered.get() + inBuffers.getAsLong();
+    }
+
+    /** Whether the buffers hold far more than answers may take, because requests share them. */
+    boolean isOverrun() {
+        return inBuffers.getAsLong() > OVERRUN * bytesMax;
     }
 
     boolean hasRoom() {

@@ -178,6 +178,12 @@ public final class GrpcServers {
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
         for (Connections connections : List.of(clientConnections, peerConnections)) {
+            var _ =
+                    loop.scheduleWithFixedDelay(
+                            new EarlyRequests(connections, memory.answers())::look,
+                            0,
+                            EarlyRequests.LOOK_MILLIS,
+                            TimeUnit.MILLISECONDS);
             var unread = new UnreadAnswers(connections, memory.answers());
             loop.scheduleAtFixedRate(
                     () -> unread.look(System.nanoTime()),

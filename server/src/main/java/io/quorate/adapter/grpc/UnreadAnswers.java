@@ -1,21 +1,14 @@
 package io.quorate.adapter.grpc;
 
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
-import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -49,33 +42,21 @@ final class UnreadAnswers {
             return;
         }
         Map<Http2Stream, Seen> now = new HashMap<>();
-        for (Channel connection : connections.open()) {
-            var http = connection.pipeline().get(Http2ConnectionHandler.class);
-            if (http != null) look(nowNanos, connection.pipeline().context(http), http, now);
+        for (OpenStream open : OpenStream.allOf(connections)) {
+            if (!open.hasAnswers()) continue;
+            noticeReading(open.http());
+            Seen before = waiting.get(open.stream());
+            boolean isStill = before != null && before.window() == open.window();
+            Seen seen = isStill ? before : new Seen(open.window(), nowNanos);
+            if (nowNanos - seen.sinceNanos() >= UNREAD_NANOS_MAX) open.end();
+            else now.put(open.stream(), seen);
         }
         waiting = now;
     }
 
-    private void look(
-            long nowNanos,
-            ChannelHandlerContext context,
-            Http2ConnectionHandler http,
-            Map<Http2Stream, Seen> now) {
-        if (!(http.decoder().frameListener() instanceof Reading)) {
-            http.decoder().frameListener(new Reading(http));
-        }
-        List<Http2Stream> unread = new ArrayList<>();
-        for (Http2Stream stream : withAnswers(http.connection())) {
-            int window = http.connection().remote().flowController().windowSize(stream);
-            Seen before = waiting.get(stream);
-            boolean isStill = before != null && before.window() == window;
-            Seen seen = isStill ? before : new Seen(window, nowNanos);
-            if (nowNanos - seen.sinceNanos() >= UNREAD_NANOS_MAX) unread.add(stream);
-            else now.put(stream, seen);
-        }
-        if (unread.isEmpty()) return;
-        unread.forEach(stream -> end(context, http, stream.id()));
-        context.flush();
+    private void noticeReading(Http2ConnectionHandler http) {
+        if (http.decoder().frameListener() instanceof Reading) return;
+        http.decoder().frameListener(new Reading(http));
     }
 
     /**
@@ -97,34 +78,5 @@ final class UnreadAnswers {
             waiting.remove(connection.stream(stream));
             super.onWindowUpdateRead(context, stream, bytes);
         }
-    }
-
-    private static Set<Http2Stream> withAnswers(Http2Connection connection) {
-        Http2RemoteFlowController flow = connection.remote().flowController();
-        Set<Http2Stream> streams = new HashSet<>();
-        try {
-            connection.forEachActiveStream(
-                    stream -> {
-                        if (flow.hasFlowControlled(stream)) streams.add(stream);
-                        return true;
-                    });
-        } catch (Http2Exception impossible) {
-            throw new IllegalStateException(impossible);
-        }
-        return streams;
-    }
-
-    /**
-     * Ends a call. The service sees it as cancelled, and the client learns that it has asked for
-     * too much.
-     */
-    private static void end(ChannelHandlerContext context, Http2ConnectionHandler http, int id) {
-        long code = Http2Error.ENHANCE_YOUR_CALM.code();
-        try {
-            http.decoder().frameListener().onRstStreamRead(context, id, code);
-        } catch (Http2Exception impossible) {
-            throw new IllegalStateException(impossible);
-        }
-        http.resetStream(context, id, code, context.newPromise());
     }
 }

@@ -1,0 +1,35 @@
+package io.quorate.adapter.grpc;
+
+import java.util.List;
+
+/**
+ * Ends streams whose clients have sent ahead, before their requests use up the memory outside the
+ * heap. HTTP/2 lets each stream send a window that its service has not asked for, and nothing else
+ * limits the sum of these windows. On the loop.
+ */
+final class EarlyRequests {
+
+    /** How often to check: so often that a fast network cannot fill the rest of the memory. */
+    static final long LOOK_MILLIS = 20;
+
+    /** If all streams together have sent no more ahead, something else fills the buffers. */
+    private static final long HARMLESS_BYTES = 16 << 20;
+
+    private final Connections connections;
+    private final AnswerRoom room;
+
+    EarlyRequests(Connections connections, AnswerRoom room) {
+        this.connections = connections;
+        this.room = room;
+    }
+
+    /** Streams share their buffers, so ending only some of them might free nothing. */
+    void look() {
+        if (!room.isOverrun()) return;
+        List<OpenStream> all = OpenStream.allOf(connections);
+        if (all.stream().mapToLong(OpenStream::earlyBytes).sum() <= HARMLESS_BYTES) return;
+        for (OpenStream open : all) {
+            if (open.earlyBytes() > 0) open.end();
+        }
+    }
+}

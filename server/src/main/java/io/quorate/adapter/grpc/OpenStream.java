@@ -1,0 +1,62 @@
+package io.quorate.adapter.grpc;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A call as HTTP/2 sees it, with the buffers that gRPC does not show. On the loop. */
+record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Http2Stream stream) {
+
+    static List<OpenStream> allOf(Connections connections) {
+        List<OpenStream> all = new ArrayList<>();
+        for (Channel connection : connections.open()) {
+            var http = connection.pipeline().get(Http2ConnectionHandler.class);
+            if (http == null) continue;
+            ChannelHandlerContext context = connection.pipeline().context(http);
+            try {
+                http.connection()
+                        .forEachActiveStream(
+                                stream -> all.add(new OpenStream(context, http, stream)));
+            } catch (Http2Exception impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        }
+        return all;
+    }
+
+    /** Whether answers wait until the client accepts them. */
+    boolean hasAnswers() {
+        return http.connection().remote().flowController().hasFlowControlled(stream);
+    }
+
+    /** How many more bytes the client would accept. */
+    int window() {
+        return http.connection().remote().flowController().windowSize(stream);
+    }
+
+    /** The bytes that the client has sent and the service has not asked for yet. */
+    int earlyBytes() {
+        return http.connection().local().flowController().unconsumedBytes(stream);
+    }
+
+    /**
+     * Ends the call. The service sees it as cancelled, and the client learns that it has asked for
+     * too much.
+     */
+    void end() {
+        long code = Http2Error.ENHANCE_YOUR_CALM.code();
+        try {
+            http.decoder().frameListener().onRstStreamRead(context, stream.id(), code);
+        } catch (Http2Exception impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        var _ = http.resetStream(context, stream.id(), code, context.newPromise());
+        context.flush();
+    }
+}
