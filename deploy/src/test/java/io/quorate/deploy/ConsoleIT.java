@@ -101,7 +101,7 @@ class ConsoleIT {
     private static void assertAMemberThatIsDownHidesNoDifference(Chromium browser) {
         browser.evaluate(
                 "window.parse = JSON.parse, JSON.parse = text => parse(text,"
-                        + " function (name, value) { return name === 'digest' ? this.id : value })");
+                        + " function (key, value) { return key === 'digest' ? this.id : value })");
         browser.await(text("state", "states differ"));
     }
 

@@ -7,6 +7,8 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -30,12 +32,10 @@ final class Restarting implements AutoCloseable {
 
     private final KvdConfig config;
     private final Consumer<Throwable> fatal;
-    private final Thread thread = Thread.ofPlatform().name("restarting").unstarted(this::run);
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Empty while the next node starts, because the heap may be too small for two. */
     private volatile Optional<Node> node;
-
-    private volatile boolean isClosed;
 
     private Restarting(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
         this.config = config;
@@ -46,27 +46,31 @@ final class Restarting implements AutoCloseable {
     /** Starts a node as {@link Node#start} does. */
     static Restarting start(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
         var restarting = new Restarting(config, fatal);
-        restarting.thread.start();
+        Thread.ofPlatform()
+                .name("restarting")
+                .uncaughtExceptionHandler((_, broken) -> fatal.accept(broken))
+                .start(restarting::run);
         return restarting;
     }
 
     private void run() {
         try {
-            while (!isClosed) {
-                Thread.sleep(LOOK);
+            Duration pause = LOOK;
+            while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+                pause = LOOK;
                 boolean isStopped = node.filter(Node::isStoppedByQuota).isPresent();
                 if (isStopped && Reserve.canBeWritten(config.dataDir())) {
                     restart();
-                    Thread.sleep(REST);
+                    pause = REST;
                 }
             }
-        } catch (CannotStart | InterruptedException | RuntimeException | Error broken) {
+        } catch (CannotStart | InterruptedException broken) {
             fatal.accept(broken);
         }
     }
 
     private synchronized void restart() throws CannotStart {
-        if (isClosed) return;
+        if (closed.getCount() == 0) return;
         LOG.warn("a disk quota stopped the store, and there is room again: this node restarts");
         node.ifPresent(Node::close);
         node = Optional.empty();
@@ -76,7 +80,7 @@ final class Restarting implements AutoCloseable {
     /** Stops the node, after a restart that is under way. */
     @Override
     public synchronized void close() {
-        isClosed = true;
+        closed.countDown();
         node.ifPresent(Node::close);
     }
 }

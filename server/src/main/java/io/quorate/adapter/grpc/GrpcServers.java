@@ -139,8 +139,7 @@ public final class GrpcServers {
                         failures,
                         watches,
                         System::nanoTime);
-        pipelines =
-                new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
+        pipelines = new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
         var tracing = new CallTracing(calls);
         line = new LeaderLine(loop, links::otherLeader, memory.buffers());
         handingOn = new HandingOn(loop, line, failures, links.self().clusterId());
