@@ -26,6 +26,7 @@ import io.quorate.adapter.grpc.lock.LocksService;
 import io.quorate.adapter.grpc.memory.Bounding;
 import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.memory.EarlyRequests;
 import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.adapter.grpc.memory.UnreadAnswers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
@@ -207,12 +208,10 @@ public final class GrpcServers {
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
         for (Connections connections : List.of(clientConnections, peerConnections)) {
+            var early = new EarlyRequests(connections, memory.answers());
             var unread = new UnreadAnswers(connections, memory.answers());
-            loop.scheduleAtFixedRate(
-                    () -> unread.look(System.nanoTime()),
-                    UnreadAnswers.LOOK_MILLIS,
-                    UnreadAnswers.LOOK_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            every(EarlyRequests.LOOK_MILLIS, early::look);
+            every(UnreadAnswers.LOOK_MILLIS, () -> unread.look(System.nanoTime()));
         }
         NettyServerBuilder ofPeers =
                 builder(peerListen, peerConnections, KeepAlive.USUAL)
@@ -226,6 +225,10 @@ public final class GrpcServers {
         }
         peers = ofPeers.build();
         setServing(false);
+    }
+
+    private void every(long millis, Runnable task) {
+        var _ = loop.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** If the loop has ended, the node is stopping, and the task does not matter. */
