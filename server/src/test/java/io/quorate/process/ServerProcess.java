@@ -29,6 +29,9 @@ final class ServerProcess implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
+    private static final List<String> TAKEN_BY_CLIENTS =
+            List.of("calls", "request_bytes", "answer_bytes", "views", "watches");
+
     private final Process process;
     private final Path log;
     private final int clientPort = freePort();
@@ -159,8 +162,15 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Close its clients first: this checks that it holds nothing for them any more. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        try {
+            for (String taken : TAKEN_BY_CLIENTS) {
+                await("without " + taken, () -> metric("quorate_server_" + taken) == 0);
+            }
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
     }
 }

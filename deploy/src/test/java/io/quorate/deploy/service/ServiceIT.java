@@ -1,5 +1,6 @@
 package io.quorate.deploy.service;
 
+import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -41,14 +42,17 @@ class ServiceIT {
                     "KVD_0_SERVICE_PORT", "7101",
                     "KVD_0_SERVICE_PORT_CLIENTS", "7101");
 
+    /** The node runs from a copy, because its user may not be allowed into the checkout. */
     @Test
-    void aNodeWorksOnAVolumeWhoseRootIsRootsAndItsGroups() throws IOException {
-        Path volume = Distribution.freshDirectory("volume-root");
+    void aNodeWorksOnAVolumeWhoseRootIsRootsAndItsGroups(@TempDir Path outside) throws IOException {
+        Path home = outside.resolve("quorate");
+        assertTrue(Machine.can(List.of("cp", "-a", Distribution.home().toString(), home.toString())));
+        assertTrue(Machine.can(List.of("chmod", "-R", "a+rX", outside.toString())));
+        Path volume = Files.createDirectory(outside.resolve("volume"));
         Tool.require(Machine.can(List.of("chown", "0:" + USER, volume.toString())), "root");
         assertTrue(Machine.can(List.of("chmod", "2775", volume.toString())));
-        List<String> kvd = new ArrayList<>(AS_USER);
-        kvd.addAll(List.of(Distribution.home().resolve("bin/kvd").toString(), "--version"));
-        assumeTrue(Machine.can(kvd), "the distribution is where others cannot read it");
+        List<String> launcher = new ArrayList<>(AS_USER);
+        launcher.addAll(List.of("sh", "-c", "cd / && shift && exec \"$0\" \"$@\"", home + "/bin/kvd"));
         Place plain = Place.onLoopback();
         var place =
                 new Place(
@@ -56,7 +60,7 @@ class ServiceIT {
                                 plain.clientPort(),
                                 plain.peerPort(),
                                 plain.httpPort(),
-                                AS_USER,
+                                launcher,
                                 SERVICE_LINKS,
                                 plain.dataDir())
                         .withData(volume);
