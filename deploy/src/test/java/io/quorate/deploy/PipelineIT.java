@@ -124,7 +124,9 @@ class PipelineIT {
                 last = revision;
             }
             for (int i = 0; i < writer.gets.size(); i++) {
-                assertEquals(50L * i, number(writer.gets.get(i).join()), "a get sees its put");
+                // A get that is sent again after a kill may see later puts too.
+                long seen = number(writer.gets.get(i).join());
+                assertTrue(seen >= 50L * i, "the get after put " + 50L * i + " sees " + seen);
             }
             KeyValue left = plain.get(KEY).kv().orElseThrow();
             assertEquals(value(writer.puts.size() - 1), left.value());

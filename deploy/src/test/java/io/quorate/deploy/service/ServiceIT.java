@@ -1,9 +1,7 @@
 package io.quorate.deploy.service;
 
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.deploy.Distribution;
 import io.quorate.deploy.KvdProcess;
@@ -14,6 +12,7 @@ import io.quorate.deploy.Tool;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,13 +45,15 @@ class ServiceIT {
     @Test
     void aNodeWorksOnAVolumeWhoseRootIsRootsAndItsGroups(@TempDir Path outside) throws IOException {
         Path home = outside.resolve("quorate");
-        assertTrue(Machine.can(List.of("cp", "-a", Distribution.home().toString(), home.toString())));
+        assertTrue(
+                Machine.can(List.of("cp", "-a", Distribution.home().toString(), home.toString())));
         assertTrue(Machine.can(List.of("chmod", "-R", "a+rX", outside.toString())));
         Path volume = Files.createDirectory(outside.resolve("volume"));
         Tool.require(Machine.can(List.of("chown", "0:" + USER, volume.toString())), "root");
         assertTrue(Machine.can(List.of("chmod", "2775", volume.toString())));
         List<String> launcher = new ArrayList<>(AS_USER);
-        launcher.addAll(List.of("sh", "-c", "cd / && shift && exec \"$0\" \"$@\"", home + "/bin/kvd"));
+        launcher.addAll(
+                List.of("sh", "-c", "cd / && shift && exec \"$0\" \"$@\"", home + "/bin/kvd"));
         Place plain = Place.onLoopback();
         var place =
                 new Place(
