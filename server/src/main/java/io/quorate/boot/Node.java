@@ -322,13 +322,21 @@ public final class Node implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(Duration.ofSeconds(STOP_SECONDS_MAX));
+    }
+
+    /**
+     * @param patience how long to wait for work on a snapshot; if it takes longer, the data
+     *     directory stays locked until the process ends
+     */
+    void close(Duration patience) {
         LOG.info("stopping");
         if (isListening) handOver();
         http.ifPresent(HttpServer::close);
         ownClient.close();
         consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
         servers.stop();
-        loop.post(new Arrival.Stop());
+        loop.stop(Duration.ofMillis(ANSWER_MILLIS_MAX));
         servers.stopNow(ANSWER_MILLIS_MAX);
         eventLoop.execute(peers::close);
         states.stop();
@@ -337,7 +345,7 @@ public final class Node implements AutoCloseable {
             loops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
             pool.close();
             metrics.close();
-            if (!states.hasEndedWithin(Duration.ofSeconds(STOP_SECONDS_MAX))) {
+            if (!states.hasEndedWithin(patience)) {
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"
                                 + " lacks");

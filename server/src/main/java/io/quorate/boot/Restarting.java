@@ -30,6 +30,9 @@ final class Restarting implements AutoCloseable {
      */
     private static final Duration REST = Duration.ofMinutes(1);
 
+    /** The next node needs the data directory, so it waits for the check of a large snapshot. */
+    private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
+
     private final KvdConfig config;
     private final Consumer<Throwable> fatal;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -57,11 +60,14 @@ final class Restarting implements AutoCloseable {
         try {
             Duration pause = LOOK;
             while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-                pause = LOOK;
-                boolean isStopped = node.filter(Node::isStoppedByQuota).isPresent();
-                if (isStopped && Reserve.canBeWritten(config.node().dataDir())) {
+                if (node.filter(Node::isStoppedByQuota).isEmpty()) {
+                    pause = LOOK;
+                } else if (Reserve.canBeWritten(config.node().dataDir())) {
                     restart();
                     pause = REST;
+                } else if (pause.compareTo(REST) < 0) {
+                    // A trial uses the quota up for a moment, also for others who share it.
+                    pause = pause.plus(LOOK);
                 }
             }
         } catch (CannotStart | InterruptedException broken) {
@@ -72,7 +78,7 @@ final class Restarting implements AutoCloseable {
     private synchronized void restart() throws CannotStart {
         if (closed.getCount() == 0) return;
         LOG.warn("a disk quota stopped the store, and there is room again: this node restarts");
-        node.ifPresent(Node::close);
+        node.ifPresent(old -> old.close(SNAPSHOT_WORK_MAX));
         node = Optional.empty();
         node = Optional.of(Node.start(config, fatal));
     }

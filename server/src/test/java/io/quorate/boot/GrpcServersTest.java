@@ -54,7 +54,9 @@ final class GrpcServersTest {
         node = Node.start(config, fatal::add);
         asClient = channelTo(config.addresses().clientListen());
         asPeer = channelTo(config.addresses().peerListen());
-        var health = HealthGrpc.newBlockingV2Stub(asClient).watch(HealthCheckRequest.getDefaultInstance());
+        var health =
+                HealthGrpc.newBlockingV2Stub(asClient)
+                        .watch(HealthCheckRequest.getDefaultInstance());
         while (health.read().getStatus() != ServingStatus.SERVING) {}
         health.cancel("the node serves", null);
     }
@@ -73,7 +75,10 @@ final class GrpcServersTest {
 
     @Test
     void aStopTellsThePipelinesOnBothPortsThatTheRestIsNotDone() throws Exception {
-        var pipelines = List.of(KvGrpc.newBlockingV2Stub(asClient).pipeline(), KvGrpc.newBlockingV2Stub(asPeer).pipeline());
+        var pipelines =
+                List.of(
+                        KvGrpc.newBlockingV2Stub(asClient).pipeline(),
+                        KvGrpc.newBlockingV2Stub(asPeer).pipeline());
         var put = PipelineOperation.newBuilder().setPut(put(1));
         for (var pipeline : pipelines) {
             pipeline.write(PipelineRequest.newBuilder().addOperations(put).build());

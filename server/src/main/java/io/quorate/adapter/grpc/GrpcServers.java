@@ -207,10 +207,10 @@ public final class GrpcServers {
                         .build();
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
-        for (Connections connections : List.of(clientConnections, peerConnections)) {
-            var early = new EarlyRequests(connections, memory.answers());
+        List<Connections> ports = List.of(clientConnections, peerConnections);
+        every(EarlyRequests.LOOK_MILLIS, new EarlyRequests(ports, memory.answers())::look);
+        for (Connections connections : ports) {
             var unread = new UnreadAnswers(connections, memory.answers());
-            every(EarlyRequests.LOOK_MILLIS, early::look);
             every(UnreadAnswers.LOOK_MILLIS, () -> unread.look(System.nanoTime()));
         }
         NettyServerBuilder ofPeers =

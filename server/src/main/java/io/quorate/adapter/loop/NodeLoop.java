@@ -8,10 +8,12 @@ import io.quorate.replica.Failure;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaStatus;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -24,6 +26,9 @@ import java.util.function.LongSupplier;
  * <p>It is created before the replica, because the replica's ports need it to return their results.
  */
 public final class NodeLoop implements Arrivals {
+
+    /** How often a stop looks whether all requests are answered. */
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final EventLoop loop;
     private final int requestsMax;
@@ -79,6 +84,21 @@ public final class NodeLoop implements Arrivals {
     /** Starts the ticks. */
     public void start(long tickNanos) {
         loop.scheduleAtFixedRate(this::tick, 0, tickNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Takes no more requests, waits until the accepted ones are answered, and stops the replica. A
+     * write that takes longer than the patience ends with an unknown outcome. Not on the loop.
+     */
+    public void stop(Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        loop.submit(() -> refuseAll(Optional.of(new Failure.ShuttingDown()))).syncUninterruptibly();
+        while (owesAnswers() && System.nanoTime() - end < 0) LockSupport.parkNanos(LOOK_NANOS);
+        post(new Arrival.Stop());
+    }
+
+    private boolean owesAnswers() {
+        return loop.submit(replica::requestsInFlight).syncUninterruptibly().getNow() > 0;
     }
 
     /** Refuses every request from now on, or stops doing so. On the loop. */

@@ -41,11 +41,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -251,6 +253,22 @@ class NodeLoopTest {
         loop.submit(() -> node.refuseAll(Optional.empty())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         reads.post(1, node);
         assertEquals(1, reads.served.get());
+    }
+
+    @Test
+    void aStopRefusesNewRequestsAndWaitsForAcceptedOnes() throws Exception {
+        var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
+        node.drive(replica(new Counting(), node));
+        var accepted = new Reads();
+        accepted.post(1, Arrival.Level.LINEARIZABLE, node);
+        var stopped = CompletableFuture.runAsync(() -> node.stop(Duration.ofHours(1)));
+        var later = new Reads();
+        while (later.failures.isEmpty() && !stopped.isDone()) later.post(1, node);
+        assertEquals(List.of(new Failure.ShuttingDown()), later.failures);
+        assertEquals(List.of(), accepted.failures);
+
+        node.post(new Arrival.Stop()); // This engine ends the read in no other way.
+        stopped.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Probes and metrics ask from threads of their own. */

@@ -17,18 +17,19 @@ public final class EarlyRequests {
     /** If all streams together have sent no more ahead, something else fills the buffers. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
-    private final Connections connections;
+    private final List<Connections> ports;
     private final AnswerRoom room;
 
-    public EarlyRequests(Connections connections, AnswerRoom room) {
-        this.connections = connections;
+    public EarlyRequests(List<Connections> ports, AnswerRoom room) {
+        this.ports = List.copyOf(ports);
         this.room = room;
     }
 
     /** Streams share their buffers, so ending only some of them might free nothing. */
     public void look() {
         if (!room.isOverrun()) return;
-        List<OpenStream> all = OpenStream.allOf(connections);
+        List<OpenStream> all =
+                ports.stream().flatMap(port -> OpenStream.allOf(port).stream()).toList();
         if (all.stream().mapToLong(OpenStream::earlyBytes).sum() <= HARMLESS_BYTES) return;
         for (OpenStream open : all) {
             if (open.earlyBytes() > 0) open.end();
