@@ -84,12 +84,10 @@ final class Clocking {
 
     /** Whether something is due, and no entry with the time is under way. */
     boolean isDue(long nowNanos) {
-        OptionalLong deadline = state.nextDeadline();
         OptionalLong now = time.at(nowNanos);
-        return !isUnderWay
-                && deadline.isPresent()
-                && now.isPresent()
-                && deadline.getAsLong() <= now.getAsLong();
+        if (isUnderWay || now.isEmpty()) return false;
+        OptionalLong deadline = state.nextDeadline();
+        return deadline.isPresent() && deadline.getAsLong() <= now.getAsLong();
     }
 
     /**

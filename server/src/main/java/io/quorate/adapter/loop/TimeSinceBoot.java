@@ -7,7 +7,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,14 +21,23 @@ final class TimeSinceBoot implements LongSupplier {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    private final MethodHandle clockGettime;
-
     /** A struct timespec: seconds and nanoseconds, eight bytes each. */
     private final MemorySegment timespec = Arena.ofAuto().allocate(16, 8);
 
-    private TimeSinceBoot(MethodHandle clockGettime) {
-        this.clockGettime = clockGettime;
+    /** Linked at its first use. The compiler calls the handle directly only if it is a constant. */
+    private static final class Libc {
+        private static final Linker LINKER = Linker.nativeLinker();
+
+        @SuppressWarnings("restricted") // The launcher allows native access.
+        static final MethodHandle CLOCK_GETTIME =
+                LINKER.downcallHandle(
+                        LINKER.defaultLookup().findOrThrow("clock_gettime"),
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
+                        Linker.Option.critical(false));
     }
+
+    private TimeSinceBoot() {}
 
     /** The clock of this machine, or {@link System#nanoTime} if it has none. */
     static LongSupplier ofThisMachine() {
@@ -37,23 +45,14 @@ final class TimeSinceBoot implements LongSupplier {
                 System.getProperty("os.name").toLowerCase(Locale.ROOT).equals("linux")
                         && ValueLayout.ADDRESS.byteSize() == Long.BYTES;
         if (!isKnown) return System::nanoTime;
-        Linker linker = Linker.nativeLinker();
-        Optional<MemorySegment> function = linker.defaultLookup().find("clock_gettime");
-        if (function.isEmpty()) return System::nanoTime;
-        var shape =
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
-        var clock =
-                new TimeSinceBoot(
-                        linker.downcallHandle(
-                                function.get(), shape, Linker.Option.critical(false)));
+        var clock = new TimeSinceBoot();
         return clock.read() == 0 ? clock : System::nanoTime;
     }
 
     /** Reads the clock into the struct. Returns 0 if that succeeded. */
     private int read() {
         try {
-            return (int) clockGettime.invokeExact(CLOCK_BOOTTIME, timespec);
+            return (int) Libc.CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, timespec);
         } catch (Throwable broken) {
             throw new IllegalStateException("clock_gettime cannot be called", broken);
         }

@@ -38,4 +38,10 @@ final class Deadlines {
                 ? Optional.empty()
                 : Optional.of(due.first());
     }
+
+    /** The earlier of two deadlines; empty if both are. */
+    static OptionalLong earlier(OptionalLong one, OptionalLong other) {
+        if (one.isEmpty()) return other;
+        return other.isEmpty() || one.getAsLong() <= other.getAsLong() ? one : other;
+    }
 }

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * The replicated key-value state. It applies committed entries in log order, and serves reads from
@@ -203,9 +202,7 @@ public final class KeyValueMachine {
     /** The time of the log at which the next thing is due; empty if nothing is. */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
-        return Stream.of(clients.nextDeadline(), leases.nextDeadline())
-                .flatMapToLong(OptionalLong::stream)
-                .min();
+        return Deadlines.earlier(clients.nextDeadline(), leases.nextDeadline());
     }
 
     /** The revision after the last applied entry. */

@@ -33,7 +33,7 @@ final class LeaseDeadlines {
 
     /** The earliest deadline; empty if there is none. */
     OptionalLong next() {
-        return inOrder.stream().map(Deadlines::next).flatMapToLong(OptionalLong::stream).min();
+        return Deadlines.earlier(held.next(), Deadlines.earlier(ending.next(), ofOneKey.next()));
     }
 
     /** The lease with the earliest deadline, if it is due. */

@@ -75,9 +75,8 @@ public final class CatchingUp {
      * there are none.
      */
     public long neededIndex() {
-        return members.values().stream()
-                .mapToLong(member -> member.heldIndex)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long needed = Long.MAX_VALUE;
+        for (Member member : members.values()) needed = Math.min(needed, member.heldIndex);
+        return needed;
     }
 }
