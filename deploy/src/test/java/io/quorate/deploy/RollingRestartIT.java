@@ -9,9 +9,7 @@ import io.quorate.testkit.process.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /** All nodes are stopped and started, one after the other, and no application notices. */
@@ -27,7 +25,6 @@ class RollingRestartIT {
     @Test
     @Timeout(600)
     void noCallFailsAndNothingIsLostWhileAllNodesAreRestarted() {
-        List<Double> longest = new ArrayList<>();
         try (var cluster = LocalCluster.started("rolling-restart", 3);
                 var clients = new SteadyClients(List.of(cluster.endpoints().split(",", -1)))) {
             clients.awaitWarmUp();
@@ -38,7 +35,6 @@ class RollingRestartIT {
                     cluster.start(node, "--advertise-client", advertised(node, round));
                     node.awaitReady();
                     Gaps.Window window = clients.gaps().take();
-                    longest.add(window.longestMillis());
                     assertTrue(window.writes() >= WRITES_MIN, window::toString);
                 }
             }
@@ -54,16 +50,6 @@ class RollingRestartIT {
                         node,
                         Consistency.EVENTUAL);
             }
-            longest.sort(null);
-            System.out.printf(
-                    Locale.ROOT,
-                    "RollingRestartIT: %d restarts under %d writes and %d reads, none failed;"
-                            + " without a write: longest %.0f ms, median %.0f ms%n",
-                    longest.size(),
-                    clients.acknowledged().size(),
-                    clients.reads(),
-                    longest.getLast(),
-                    longest.get(longest.size() / 2));
         }
     }
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.util.List;
-import java.util.Locale;
 
 /** A cluster is brought to another version, container by container, as its user would do it. */
 @WithDocker
@@ -51,12 +50,6 @@ class ImageUpgradeIT {
                 var all = RangeQuery.prefix(Bytes.utf8(SteadyClients.PREFIX));
                 assertEquals(clients.acknowledged().size(), client.count(all).count());
             }
-            System.out.printf(
-                    Locale.ROOT,
-                    "ImageUpgradeIT: three members upgraded under %d writes, none failed; longest"
-                            + " without a write: %.0f ms%n",
-                    window.writes(),
-                    window.longestMillis());
         }
     }
 }
