@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import static io.quorate.core.command.Limits.DUE_KEYS_MAX;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -18,6 +20,12 @@ import java.util.Optional;
  * answers each caller when the entry is applied.
  */
 final class Proposing {
+
+    /**
+     * How many writes share one entry with the time. That entry ends twice as many keys with a time
+     * to live as so many puts make, so keys end faster than they come, however long the turns get.
+     */
+    private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
 
     private final Clocking clocking;
     private final Keeping keeping;
@@ -135,7 +143,7 @@ final class Proposing {
      */
     private List<Arrival.Write> admitted(long nowNanos, List<Arrival.Write> writes) {
         List<Arrival.Write> admitted = new ArrayList<>(writes.size() + 1);
-        boolean isAnyTimed = false;
+        int timed = 0;
         for (Arrival.Write write : writes) {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
             Optional<Failure> obstacle =
@@ -145,11 +153,13 @@ final class Proposing {
                 observer.failed(obstacle.get(), 1);
                 write.answer().failed(obstacle.get());
             } else {
-                isAnyTimed |= isTimed;
+                if (isTimed) timed++;
                 admitted.add(clocking.asUnderstood(write));
             }
         }
-        if (isAnyTimed) admitted.addFirst(clocking.now(nowNanos, this::own));
+        for (; timed > 0; timed -= TIMED_WRITES_MAX) {
+            admitted.addFirst(clocking.now(nowNanos, this::own));
+        }
         return admitted;
     }
 

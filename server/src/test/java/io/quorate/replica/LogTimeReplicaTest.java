@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import static io.quorate.core.command.Limits.DUE_KEYS_MAX;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -93,6 +95,24 @@ final class LogTimeReplicaTest {
         cluster.runUntil("both answers", () -> first.isAnswered() && second.isAnswered());
         assertEquals(Optional.of(new Failure.NotLeader(Optional.empty())), first.failure());
         assertEquals(Optional.of(new Failure.OutOfTurn()), second.failure());
+    }
+
+    /** Otherwise a busy leader, whose turns are long, would run into the limit of leases. */
+    @Test
+    void aTurnMayEndAsManyLeasesAsItMakes() {
+        register();
+        ReplicaMember leader = cluster.leader();
+        long before = leader.status().appliedIndex();
+        int leases = 2 * DUE_KEYS_MAX;
+        var last = new WriteRecord();
+        for (int id = 1; id <= leases; id++) {
+            Bytes grant = CommandCodec.encode(new Command.GrantLease(id, TTL_MS * 1_000_000));
+            leader.post(new Arrival.Write(grant, id == leases ? last : new WriteRecord()));
+        }
+        cluster.runUntil("all leases", last::isAnswered);
+        long withTheTime = leader.status().appliedIndex() - before - leases;
+        // A lease and its key count as two.
+        assertTrue(withTheTime * DUE_KEYS_MAX >= 2L * leases, withTheTime + " entries");
     }
 
     private long register() {
