@@ -6,7 +6,7 @@ usage() {
     cat <<'TEXT'
 Usage: due-leases.sh
 
-Starts three nodes on loopback. For 40 seconds, puts 10,000 keys a second that live for
+Starts three nodes on loopback. For two minutes, puts 10,000 keys a second that live for
 one second, and prints how many are there. Then lets 100,000 leases fall due together,
 and prints how long they take to end.
 

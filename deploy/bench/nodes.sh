@@ -160,13 +160,13 @@ start_load() {
 }
 
 phase() {
-    kill -0 "$load" 2>/dev/null || fail "the load ended: $(tail -n 3 "$work/load.log")"
+    kill -0 "$load" 2>/dev/null || fail "the load ended: $(tail -n 30 "$work/load.log")"
     echo "$1" >&3
 }
 
 end_load() {
     exec 3>&-
-    wait "$load" || fail "the load failed: $(tail -n 3 "$work/load.log")"
+    wait "$load" || fail "the load failed: $(tail -n 30 "$work/load.log")"
     load=''
 }
 

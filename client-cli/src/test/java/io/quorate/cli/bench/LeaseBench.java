@@ -3,7 +3,6 @@ package io.quorate.cli.bench;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.Pipeline;
-import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
 
 import java.time.Duration;
@@ -15,10 +14,12 @@ final class LeaseBench {
 
     private static final int DUE_TOGETHER = 100_000;
     private static final int PUTS_A_SECOND = 10_000;
-    private static final int PERIODS = 8;
-    private static final int PERIOD_SECONDS = 5;
+    private static final int PERIODS = 6;
+    private static final int PERIOD_SECONDS = 20;
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final RangeQuery ALL = RangeQuery.prefix(Bytes.utf8("k"));
+
+    /** A time to live counts from the put's arrival, so a long queue would move the deadlines. */
+    private static final int QUEUED_MAX = 2_000;
 
     private final KvClient client;
     private long keys;
@@ -49,16 +50,18 @@ final class LeaseBench {
         }
         System.out.printf(
                 "%d puts a second with 1 s to live: %d keys are there%n",
-                1_000L * puts / millisSince(begun), client.count(ALL).count());
+                1_000L * puts / millisSince(begun), keysThere());
     }
 
     private void letAllEndTogether() {
-        Instant due = Instant.now().plusSeconds(15);
-        try (var pipeline = client.pipeline()) {
-            for (int i = 0; i < DUE_TOGETHER; i++)
-                put(pipeline, Duration.ofMillis(-millisSince(due)));
+        Instant due = Instant.now().plusSeconds(25);
+        for (int sent = 0; sent < DUE_TOGETHER; sent += QUEUED_MAX) {
+            try (var pipeline = client.pipeline()) {
+                for (int i = 0; i < QUEUED_MAX; i++)
+                    put(pipeline, Duration.ofMillis(-millisSince(due)));
+            }
         }
-        long there = client.count(ALL).count();
+        long there = keysThere();
         pauseUntil(due);
         awaitNoKeys();
         System.out.printf(
@@ -71,8 +74,13 @@ final class LeaseBench {
         var _ = pipeline.put(key, key, ttl);
     }
 
+    /** Asks for the keyspace's own count, because a scan would take the nodes' time. */
+    private long keysThere() {
+        return client.keyspaces().describe("default").keyspace().keys();
+    }
+
     private void awaitNoKeys() {
-        while (client.count(ALL).count() > 0) pauseUntil(Instant.now().plusMillis(200));
+        while (keysThere() > 0) pauseUntil(Instant.now().plusMillis(200));
     }
 
     private static long millisSince(Instant then) {
