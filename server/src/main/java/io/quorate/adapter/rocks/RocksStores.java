@@ -40,7 +40,7 @@ public final class RocksStores implements Stores {
         return opened.stream().flatMap(store -> RocksFigures.of(store).stream()).findFirst();
     }
 
-    /** Whether a used-up disk quota has stopped an open database for good. Any thread may ask. */
+    /** Whether a disk quota has stopped a database until it is reopened. Any thread may ask. */
     public boolean isStoppedByQuota() {
         return opened.stream().anyMatch(RocksStore::isStoppedByQuota);
     }
