@@ -1,6 +1,7 @@
 package io.quorate.boot;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryKeep;
 
@@ -121,11 +122,6 @@ public record KvdConfig(
      * @param logLevel how much is logged
      */
     public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
-
-    /** The available consensus engines. */
-    public enum EngineKind {
-        RAFT
-    }
 
     /** Whether a leader may answer reads without asking the other members. */
     public enum LeaderLease {

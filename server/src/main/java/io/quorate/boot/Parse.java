@@ -1,10 +1,10 @@
 package io.quorate.boot;
 
 import io.quorate.boot.KvdConfig.ConsoleWrites;
-import io.quorate.boot.KvdConfig.EngineKind;
 import io.quorate.boot.KvdConfig.LeaderLease;
 import io.quorate.boot.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryKeep;
 

@@ -30,7 +30,9 @@ import java.util.Queue;
  * One group's replica on this node. It drives the engine, the state machine and all waiting
  * requests in turns. One loop owns it. It never blocks and never calls itself.
  */
-public final class Replica {
+public final class Replica implements Resident {
+
+    private static final long TICK_NANOS = 5_000_000;
 
     private final GroupId group;
     private final Engine engine;
@@ -56,6 +58,7 @@ public final class Replica {
     private Members connected;
     private boolean isInstalling;
     private long nowNanos;
+    private long tickedNanos;
 
     public Replica(
             NodeId self,
@@ -87,7 +90,7 @@ public final class Replica {
         digests.begin();
     }
 
-    /** Refuses a request because the limit of requests in flight is reached. */
+    @Override
     public void refuse(Arrival.Request request) {
         admission.refuse(request);
     }
@@ -103,7 +106,12 @@ public final class Replica {
                 Underway.of(reads, ports.watches(), snapshots, digests));
     }
 
-    /** The number of client requests that wait or are in flight. */
+    @Override
+    public long wakeNanos() {
+        return tickedNanos + TICK_NANOS;
+    }
+
+    @Override
     public int requestsInFlight() {
         return writes.size() + reads.size() + changes.size();
     }
@@ -112,10 +120,8 @@ public final class Replica {
      * Runs one turn. The replica takes all arrivals in order, and gives the turn's proposals and
      * reads to the engine together. Then it carries out the engine's effects, applies committed
      * entries and answers their callers.
-     *
-     * @param now the loop's monotonic clock, in nanoseconds
-     * @param arrivals the waiting arrivals; empty afterwards
      */
+    @Override
     public void turn(long now, Queue<Arrival> arrivals) {
         nowNanos = now;
         for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
@@ -156,6 +162,7 @@ public final class Replica {
             case Arrival.Change change -> change(change);
             case Arrival.Transfer transfer -> step(changes.transfer(transfer));
             case Arrival.Tick _ -> {
+                tickedNanos = nowNanos;
                 step(new Input.Tick());
                 reads.tick(nowNanos);
                 snapshots.tick(nowNanos);

@@ -23,6 +23,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.PastVersions;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateShelf;
 
@@ -112,8 +113,7 @@ class RestorationTest {
             assertEquals(2, get(storage.state(), "key-0").version());
             assertEquals(
                     Optional.of(Bytes.utf8("value-0")),
-                    storage.state()
-                            .getAt(Keyspaces.DEFAULT, Bytes.utf8("key-0"), 10)
+                    PastVersions.getAt(storage.state(), Keyspaces.DEFAULT, Bytes.utf8("key-0"), 10)
                             .map(Version::value));
             storage.journal().close();
             storage.close();

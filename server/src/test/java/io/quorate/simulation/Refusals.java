@@ -66,7 +66,9 @@ final class Refusals {
             case Objection.LeaseExists _ -> notDone(Reason.LEASE_EXISTS, 0);
             case Objection.UnknownKeyspace _ -> notDone(Reason.KEYSPACE_NOT_FOUND, 0);
             case Objection.KeyspaceExists _ -> notDone(Reason.KEYSPACE_EXISTS, 0);
-            case Objection.TooManyKeyspaces _, Objection.KeyspaceFull _ ->
+            case Objection.TooManyKeyspaces _,
+                    Objection.TooManyGroups _,
+                    Objection.KeyspaceFull _ ->
                     notDone(Reason.KEYSPACE_FULL, 0);
             case Objection.ValueTooLarge _ -> notDone(Reason.INVALID, 0);
             case Objection.StaleFence _ -> notDone(Reason.FENCE_STALE, 0);

@@ -135,7 +135,10 @@ final class TrueState {
             case Command.CompareDigests _, Command.RaiseVersion _ -> {}
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
-            case Command.CreateKeyspace _, Command.AlterKeyspace _, Command.DeleteKeyspace _ ->
+            case Command.CreateKeyspace _,
+                    Command.CreateHome _,
+                    Command.AlterKeyspace _,
+                    Command.DeleteKeyspace _ ->
                     throw new AssertionError(command);
         }
         revision = effect.revision();

@@ -17,8 +17,11 @@ public final class ClusterVersion {
     /** The version of a cluster whose log has never raised it. */
     public static final int FIRST = 1;
 
+    /** The version that brought the directory, and groups beside the first. */
+    public static final int WITH_GROUPS = 3;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = 2;
+    public static final int NEWEST = WITH_GROUPS;
 
     private ClusterVersion() {}
 }

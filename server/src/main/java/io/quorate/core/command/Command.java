@@ -138,6 +138,9 @@ public sealed interface Command {
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}
 
+    /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
+    record CreateHome(CreateKeyspace keyspace, Route route) implements Command {}
+
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
 

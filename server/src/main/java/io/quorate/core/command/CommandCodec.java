@@ -40,6 +40,7 @@ public final class CommandCodec {
     private static final int ALTER_KEYSPACE = 29;
     private static final int RAISE_VERSION = 30;
     private static final int END_DUE = 31;
+    private static final int CREATE_HOME = 32;
 
     private static final int NO_FLAGS = 0;
 
@@ -84,10 +85,11 @@ public final class CommandCodec {
             case Command.CompactOlder older -> head(to, COMPACT, BY_AGE).varint(older.keepNanos());
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS, NO_FLAGS));
-            case Command.CreateKeyspace create -> {
-                head(to, CREATE_KEYSPACE, NO_FLAGS).sized(Bytes.utf8(create.name()));
-                to.unsignedByte(Keyspace.code(create.replication()));
-                Keyspace.write(to, create.limits());
+            case Command.CreateKeyspace create ->
+                    write(head(to, CREATE_KEYSPACE, NO_FLAGS), create);
+            case Command.CreateHome create -> {
+                write(head(to, CREATE_HOME, NO_FLAGS), create.keyspace());
+                RouteCodec.write(to, create.route());
             }
             case Command.AlterKeyspace alter -> {
                 head(to, ALTER_KEYSPACE, flags(alter.limits())).varint(alter.keyspace());
@@ -108,6 +110,17 @@ public final class CommandCodec {
                             .sized(once.change());
         }
         return to.done();
+    }
+
+    private static void write(RowWriter to, Command.CreateKeyspace create) {
+        to.sized(Bytes.utf8(create.name())).unsignedByte(Keyspace.code(create.replication()));
+        Keyspace.write(to, create.limits());
+    }
+
+    private static Command.CreateKeyspace creation(RowReader reader) {
+        String name = Keyspace.name(reader, reader.sized());
+        Keyspace.Replication replication = Keyspace.replication(reader);
+        return new Command.CreateKeyspace(name, replication, Keyspace.limits(reader));
     }
 
     private static RowWriter head(RowWriter to, int kind, int flags) {
@@ -135,7 +148,8 @@ public final class CommandCodec {
             case Command.Delete _,
                     Command.Txn _,
                     Command.CompareDigests _,
-                    Command.CreateKeyspace _ ->
+                    Command.CreateKeyspace _,
+                    Command.CreateHome _ ->
                     256;
             case Command.Clock _,
                     Command.RegisterClient _,
@@ -195,11 +209,8 @@ public final class CommandCodec {
                             ? new Command.CompactOlder(reader.varint())
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
-            case CREATE_KEYSPACE -> {
-                String name = Keyspace.name(reader, reader.sized());
-                Keyspace.Replication replication = Keyspace.replication(reader);
-                yield new Command.CreateKeyspace(name, replication, Keyspace.limits(reader));
-            }
+            case CREATE_KEYSPACE -> creation(reader);
+            case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());

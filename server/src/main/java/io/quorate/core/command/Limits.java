@@ -145,6 +145,7 @@ public final class Limits {
             case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
             case Command.CreateKeyspace create ->
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
+            case Command.CreateHome create -> whyInvalid(create.keyspace());
             case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
             case Command.DeleteKeyspace delete ->
                     delete.keyspace() == Keyspaces.DEFAULT

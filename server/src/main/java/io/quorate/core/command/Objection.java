@@ -48,6 +48,13 @@ public sealed interface Objection {
     record TooManyKeyspaces(int max) implements OfKeyspace {}
 
     /**
+     * Too many keyspaces live outside group 1.
+     *
+     * @param max how many may
+     */
+    record TooManyGroups(int max) implements OfKeyspace {}
+
+    /**
      * The command would exceed a keyspace's limits.
      *
      * @param limits what it may hold

@@ -90,6 +90,7 @@ public final class OutcomeCodec {
                     Objection.FutureRevision _,
                     Objection.KeyspaceExists _,
                     Objection.TooManyKeyspaces _,
+                    Objection.TooManyGroups _,
                     Objection.LeaseExists _,
                     Objection.UnknownClient _,
                     Objection.SequenceSkipped _,

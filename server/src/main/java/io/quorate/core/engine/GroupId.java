@@ -3,11 +3,15 @@ package io.quorate.core.engine;
 /** One consensus group. Every peer message and every journal record names its group. */
 public record GroupId(int value) implements Comparable<GroupId> {
 
-    /** The group that holds all consensus keyspaces today. */
+    /** The group that holds the directory, and all keyspaces without a group of their own. */
     public static final GroupId FIRST = new GroupId(1);
 
     public GroupId {
         if (value <= 0) throw new IllegalArgumentException("a group id is positive: " + value);
+    }
+
+    public boolean isFirst() {
+        return value == FIRST.value;
     }
 
     @Override

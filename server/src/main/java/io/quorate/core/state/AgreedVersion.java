@@ -48,12 +48,18 @@ final class AgreedVersion implements StateTable {
         pending = committed;
     }
 
-    /** Once this row exists, releases that do not know the version refuse to open the store. */
+    /**
+     * Each version raises the format by one, so releases that do not know it refuse to open the
+     * store.
+     */
     @Override
     public void write(StoreBatch batch) {
         if (pending == committed) return;
         digest.put(batch, KEY, Rows.version(pending));
-        batch.put(Family.META, Rows.FORMAT_KEY, Rows.format(Rows.FORMAT));
+        batch.put(
+                Family.META,
+                Rows.FORMAT_KEY,
+                Rows.format(Rows.FORMAT_OF_VERSION_1 + pending - ClusterVersion.FIRST));
     }
 
     @Override

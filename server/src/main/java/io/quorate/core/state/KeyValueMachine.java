@@ -11,6 +11,7 @@ import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rules;
 import io.quorate.core.command.Version;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
@@ -52,6 +53,7 @@ public final class KeyValueMachine {
     private ClientTable clients;
     private LeaseTable leases;
     private KeyspaceTable keyspaces;
+    private DirectoryTable directory;
     private Execution execution;
     private AgreedTime time;
     private AgreedMembers members;
@@ -97,6 +99,7 @@ public final class KeyValueMachine {
         this.clients = new ClientTable(store, digest, pending.work());
         this.leases = new LeaseTable(store, digest, pending.work());
         this.keyspaces = new KeyspaceTable(store, digest);
+        this.directory = new DirectoryTable(store, digest, keyspaces);
         this.tables =
                 List.of(
                         pending,
@@ -106,6 +109,7 @@ public final class KeyValueMachine {
                         leases,
                         history,
                         keyspaces,
+                        directory,
                         comparison,
                         version,
                         digest);
@@ -197,6 +201,11 @@ public final class KeyValueMachine {
     /** The keyspaces after the last applied entry. */
     public KeyspaceTable keyspaces() {
         return keyspaces;
+    }
+
+    /** The directory after the last applied entry. Only group 1 has homes in it. */
+    public Directory directory() {
+        return directory.committed();
     }
 
     /** The time of the log at which the next thing is due; empty if nothing is. */
@@ -302,7 +311,8 @@ public final class KeyValueMachine {
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
-            case Command.DeleteKeyspace delete -> keyspaces.delete(delete, pending::advance);
+            case Command.CreateHome create -> directory.create(create, pending::advance);
+            case Command.DeleteKeyspace delete -> directory.delete(delete, pending::advance);
             case Command.Clock clock -> timeGoesOn(clock.nanos(), Rules.OF_VERSION_1);
             case Command.EndDue due -> timeGoesOn(due.nanos(), Rules.OF_VERSION_2);
         };
@@ -370,18 +380,6 @@ public final class KeyValueMachine {
         Optional<Bytes> stored = store.get(Family.LATEST, row);
         stored.ifPresent(found -> cache.put(row, found, Bytes.EMPTY));
         return stored.map(VersionRow::decode);
-    }
-
-    /**
-     * The version of a key that was live at a revision. Reads the disk; a {@link #view} answers the
-     * same on another thread.
-     *
-     * @param revision at most {@link #revision()}
-     */
-    public Optional<Version> getAt(int keyspace, Bytes key, long revision) {
-        try (KeyValueView view = view()) {
-            return view.getAt(keyspace, key, revision);
-        }
     }
 
     /** How many bytes the state takes on the disk, roughly. */

@@ -123,7 +123,7 @@ public final class KeyspaceTable implements StateTable {
         return inBatch == null ? Optional.ofNullable(keyspaces.get(id)) : inBatch;
     }
 
-    private boolean isTaken(String name) {
+    boolean isTaken(String name) {
         Optional<Integer> inBatch = changedNames.get(name);
         return inBatch == null ? names.containsKey(name) : inBatch.isPresent();
     }

@@ -2,6 +2,7 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
@@ -93,6 +94,9 @@ final class NewEpoch {
         digest.delete(batch, Rows.MEMBERS_KEY);
         long epoch = store.get(Family.META, Rows.EPOCH_KEY).map(Rows::epoch).orElse(0L);
         digest.put(batch, Rows.EPOCH_KEY, Rows.epoch(epoch + 1));
+        store.get(Family.META, DirectoryTable.KEY)
+                .map(row -> Directory.decode(row).restored().encode())
+                .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         int keyspaces =
                 store.get(Family.META, KeyspaceRows.LAST_KEY)
                         .map(KeyspaceRows::last)

@@ -40,6 +40,7 @@ import io.quorate.core.store.Varints;
  *   <li>{@code 'p' 'j'}: the skipped revisions ({@link RevisionJumps})
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@link
  *       KeyspaceRows})
+ *   <li>{@code 'g'}: the directory, once a keyspace has got a home ({@link DirectoryTable})
  *   <li>{@code 'd'}: the digest ({@link Digested})
  *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
  *   <li>{@code 'f'}: the format of this layout
@@ -52,10 +53,10 @@ import io.quorate.core.store.Varints;
 public final class Rows {
 
     /**
-     * The format of the layout since {@link ClusterVersion} 2. A store of a higher one was written
+     * The format of the layout since {@link ClusterVersion} 3. A store of a higher one was written
      * by a newer release.
      */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
     /** The format until the cluster's version is raised: older releases open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -37,8 +39,8 @@ class HistoryFloorTest {
         puts(10);
         assertEquals(new Outcome.Compacted(7, 10), compact(7));
         assertEquals(7, machine.compactedRevision());
-        assertEquals(7, machine.getAt(1, KEY, 7).orElseThrow().modRevision());
-        assertThrows(InvariantViolation.class, () -> machine.getAt(1, KEY, 6));
+        assertEquals(7, getAt(machine, 1, KEY, 7).orElseThrow().modRevision());
+        assertThrows(InvariantViolation.class, () -> getAt(machine, 1, KEY, 6));
         assertEquals(10, machine.revision());
     }
 
@@ -47,7 +49,7 @@ class HistoryFloorTest {
         puts(3);
         assertEquals(new Outcome.Compacted(3, 3), compact(3));
         forgetAll();
-        assertEquals(3, machine.getAt(1, KEY, 3).orElseThrow().modRevision());
+        assertEquals(3, getAt(machine, 1, KEY, 3).orElseThrow().modRevision());
         assertEquals(1, changes());
     }
 
@@ -164,7 +166,7 @@ class HistoryFloorTest {
         forgetAll();
         assertEquals(6, changes());
         for (long at = 35; at <= 40; at++) {
-            assertEquals(at, machine.getAt(1, KEY, at).orElseThrow().modRevision());
+            assertEquals(at, getAt(machine, 1, KEY, at).orElseThrow().modRevision());
         }
     }
 

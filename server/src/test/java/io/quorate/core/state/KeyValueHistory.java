@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -217,7 +219,7 @@ final class KeyValueHistory {
         var place = new KeyValueModel.Place(keyspace, key);
         assertEquals(model.getAt(place, machine.revision()), machine.get(keyspace, key));
         long past = random.nextLong(machine.compactedRevision(), machine.revision() + 1);
-        assertEquals(model.getAt(place, past), machine.getAt(keyspace, key, past));
+        assertEquals(model.getAt(place, past), getAt(machine, keyspace, key, past));
     }
 
     private void compareEverything() {

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -56,7 +58,7 @@ class KeyValueMachineTest {
         apply(put("a", "1"), put("a", "2"), delete("a"), put("a", "4"));
         List<Optional<Bytes>> values = new ArrayList<>();
         for (long at = 0; at <= 4; at++) {
-            values.add(machine.getAt(Keyspaces.DEFAULT, bytes("a"), at).map(Version::value));
+            values.add(getAt(machine, Keyspaces.DEFAULT, bytes("a"), at).map(Version::value));
         }
         assertEquals(
                 List.of(

@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
@@ -42,7 +44,7 @@ class LeaseTableTest {
         apply(new Command.Clock(TTL));
         assertEquals(4, machine.revision());
         assertEquals(List.of("b"), keys());
-        assertEquals(bytes("v"), machine.getAt(1, bytes("a"), 3).orElseThrow().value());
+        assertEquals(bytes("v"), getAt(machine, 1, bytes("a"), 3).orElseThrow().value());
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         assertEquals(List.of(), machine.leases());
         assertEquals(0, rows());

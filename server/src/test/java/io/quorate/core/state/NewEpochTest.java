@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -82,11 +84,11 @@ class NewEpochTest {
         for (long revision : new long[] {2, 2 + JUMP}) {
             assertEquals(
                     Optional.of(new Version(Bytes.utf8("2"), 2, 1, 2, 0)),
-                    machine.getAt(Keyspaces.DEFAULT, key, revision));
+                    getAt(machine, Keyspaces.DEFAULT, key, revision));
         }
         assertEquals(
                 Optional.of(Bytes.utf8("1")),
-                machine.getAt(Keyspaces.DEFAULT, key, 1).map(Version::value));
+                getAt(machine, Keyspaces.DEFAULT, key, 1).map(Version::value));
     }
 
     @Test

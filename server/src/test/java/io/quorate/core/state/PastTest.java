@@ -1,5 +1,7 @@
 package io.quorate.core.state;
 
+import static io.quorate.core.state.PastVersions.getAt;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,9 +54,9 @@ class PastTest {
     void keepsAWayToWhatWasDeleted() {
         apply(put(key(0)), delete(key(0)), put(key(0)));
         assertEquals(1, rows(Family.HISTORY));
-        assertTrue(machine.getAt(1, key(0), 1).isPresent());
-        assertTrue(machine.getAt(1, key(0), 2).isEmpty());
-        assertTrue(machine.getAt(1, key(0), 3).isPresent());
+        assertTrue(getAt(machine, 1, key(0), 1).isPresent());
+        assertTrue(getAt(machine, 1, key(0), 2).isEmpty());
+        assertTrue(getAt(machine, 1, key(0), 3).isPresent());
     }
 
     private void apply(int keys, int deletesInHundred, SplittableRandom random) {

@@ -8,6 +8,7 @@ import static io.quorate.core.command.Compare.Relation.EQUAL;
 import static io.quorate.core.command.Compare.Relation.GREATER;
 import static io.quorate.core.command.Compare.Relation.LESS;
 import static io.quorate.core.command.Compare.Relation.NOT_EQUAL;
+import static io.quorate.core.state.PastVersions.getAt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -72,8 +73,8 @@ class TxnTest {
                                 new Outcome.Deleted(2, 0))),
                 outcome);
         assertEquals(Optional.empty(), machine.get(1, bytes("a")));
-        assertEquals(bytes("1"), machine.getAt(1, bytes("a"), 1).orElseThrow().value());
-        assertEquals(Optional.empty(), machine.getAt(1, bytes("b"), 1));
+        assertEquals(bytes("1"), getAt(machine, 1, bytes("a"), 1).orElseThrow().value());
+        assertEquals(Optional.empty(), getAt(machine, 1, bytes("b"), 1));
     }
 
     @Test

@@ -33,6 +33,13 @@ public final class KeyspaceFailures {
                                     + keyspaces.max()
                                     + " keyspaces, as many as it may; not done",
                             Failures.notDone(ErrorReason.KEYSPACE_FULL));
+            case Objection.TooManyGroups groups ->
+                    Failures.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + groups.max()
+                                    + " keyspaces outside group 1, as many as it may; not done",
+                            Failures.notDone(ErrorReason.KEYSPACE_FULL));
             case Objection.KeyspaceFull(String name, KeyspaceLimits limits) ->
                     Failures.status(
                             Code.RESOURCE_EXHAUSTED,

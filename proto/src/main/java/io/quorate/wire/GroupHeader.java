@@ -1,0 +1,18 @@
+package io.quorate.wire;
+
+import io.grpc.Metadata;
+
+/** The header that names the group which a call is for. A call without it is for group 1. */
+public final class GroupHeader {
+
+    /** Its value is the group's number in decimal digits. */
+    public static final Metadata.Key<String> KEY =
+            Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
+
+    private GroupHeader() {}
+
+    /** Names the group in the headers of a call. */
+    public static void addTo(Metadata headers, int group) {
+        if (group != 1) headers.put(KEY, Integer.toString(group));
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorate.core.command;
+
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Members;
+
+/** How the members replicate a keyspace that does not live in group 1. */
+public sealed interface Route {
+
+    /**
+     * By a consensus group of its own.
+     *
+     * @param founders the members with which the group began. Empty in a restored cluster, whose
+     *     first members begin all its groups
+     */
+    record InGroup(EngineKind engine, Members founders) implements Route {}
+}

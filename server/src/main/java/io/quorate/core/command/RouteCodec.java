@@ -1,0 +1,41 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.nio.charset.StandardCharsets;
+
+/** Encodes a route for commands and rows: one byte for its kind, and then its fields. */
+public final class RouteCodec {
+
+    private static final int IN_GROUP = 1;
+
+    private RouteCodec() {}
+
+    public static void write(RowWriter to, Route route) {
+        switch (route) {
+            case Route.InGroup(EngineKind engine, Members founders) ->
+                    to.unsignedByte(IN_GROUP)
+                            .sized(Bytes.utf8(engine.word()))
+                            .sized(founders.encode());
+        }
+    }
+
+    public static Route read(RowReader from) {
+        int kind = from.unsignedByte();
+        return switch (kind) {
+            case IN_GROUP -> new Route.InGroup(engine(from), MembersCodec.decode(from.sized()));
+            default -> throw from.broken("has the unknown route " + kind);
+        };
+    }
+
+    private static EngineKind engine(RowReader from) {
+        String word = new String(from.sized().toArray(), StandardCharsets.US_ASCII);
+        return EngineKind.named(word)
+                .orElseThrow(() -> from.broken("has the unknown engine " + word));
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Where keyspaces live that have left group 1, and the pure rules that place copies and leaders on
+ * the members. Group 1's state holds the directory, and its members are the cluster's nodes. This
+ * package must not know that state, nor any engine.
+ *
+ * <p>Start reading at {@link io.quorate.core.directory.Directory}.
+ */
+package io.quorate.core.directory;

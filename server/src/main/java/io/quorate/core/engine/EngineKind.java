@@ -1,0 +1,20 @@
+package io.quorate.core.engine;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The consensus engines. A group keeps its engine for all its life. */
+public enum EngineKind {
+    RAFT;
+
+    /** Its name in settings, on the wire and on the disk. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The engine with this name. */
+    public static Optional<EngineKind> named(String word) {
+        return Stream.of(values()).filter(kind -> kind.word().equals(word)).findAny();
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.replica;
+
+import java.util.Queue;
+
+/** What a node's loop drives: its part in one group. One loop owns it, and it never blocks. */
+public interface Resident {
+
+    /**
+     * Runs one turn.
+     *
+     * @param now the loop's monotonic clock, in nanoseconds
+     * @param arrivals the waiting arrivals; empty afterwards
+     */
+    void turn(long now, Queue<Arrival> arrivals);
+
+    /**
+     * When the resident needs its next {@link Arrival.Tick}, on the clock of its turns. The loop
+     * asks after each turn. The first turn has a tick. An early tick does no harm.
+     */
+    long wakeNanos();
+
+    /** The number of client requests that wait or are in flight. */
+    int requestsInFlight();
+
+    /** Refuses a request because the node's limit of requests in flight is reached. */
+    void refuse(Arrival.Request request);
+}
