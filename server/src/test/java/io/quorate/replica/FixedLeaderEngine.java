@@ -110,8 +110,9 @@ final class FixedLeaderEngine implements Engine {
 
     /** The leader tells what is chosen, and offers again what is not. */
     private void tick(long nowNanos) {
-        if (!isLeader() || nowNanos < nextTellNanos) return;
+        if (nowNanos < nextTellNanos) return;
         nextTellNanos = nowNanos + 10_000_000;
+        if (!isLeader()) return;
         for (NodeId peer : membership.members()) {
             if (peer.equals(self)) continue;
             for (Entry entry : slots.descendingMap().values()) {
@@ -194,6 +195,11 @@ final class FixedLeaderEngine implements Engine {
             ready.add(slots.get(++applied));
         }
         if (!ready.isEmpty()) effects.add(new Effect.Apply(ready));
+    }
+
+    @Override
+    public long wakeNanos() {
+        return nextTellNanos;
     }
 
     @Override

@@ -85,6 +85,11 @@ final class InvariantsTest {
     private record Standing(EngineStatus status) implements Engine {
 
         @Override
+        public long wakeNanos() {
+            return 0;
+        }
+
+        @Override
         public Bearings bearings() {
             return status;
         }

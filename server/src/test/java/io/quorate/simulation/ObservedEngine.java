@@ -38,6 +38,11 @@ final class ObservedEngine implements Engine {
     }
 
     @Override
+    public long wakeNanos() {
+        return engine.wakeNanos();
+    }
+
+    @Override
     public Bearings bearings() {
         return engine.bearings();
     }

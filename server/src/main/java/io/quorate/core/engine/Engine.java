@@ -13,11 +13,21 @@ import io.quorate.core.Machine;
  *   <li>it answers every {@link Effect.Apply} with {@link Input.Applied}, unless {@link
  *       Input.SnapshotInstalled} or {@link Input.StateGivenUp} comes first;
  *   <li>it eventually answers every {@link Effect.SendSnapshot} with {@link Input.SnapshotEnded};
- *   <li>it sends {@link Input.Tick} at least every few milliseconds;
+ *   <li>it sends {@link Input.Tick} in its first turn, and whenever {@link #wakeNanos} has come;
  *   <li>it never uses the number of a read or of a request twice in one process.
  * </ol>
  */
 public interface Engine extends Machine<Input, Effect> {
+
+    /**
+     * When the engine needs its next {@link Input.Tick}, on the clock of its steps, if no other
+     * input comes. The driver asks after each turn. An early tick does no harm. A tick at this
+     * time, with the end of its turn, does the work that was due, so the next answer is later.
+     *
+     * <p>A leader wakes at least once a heartbeat. So a long time between two of its steps means
+     * that the process was paused.
+     */
+    long wakeNanos();
 
     /** Where the engine stands, now and after every later step. */
     Bearings bearings();

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** An input to an engine. */
 public sealed interface Input {
 
-    /** Time has passed. The driver sends this at least every few milliseconds. */
+    /** Time has passed. The driver sends this by {@link Engine#wakeNanos}. */
     record Tick() implements Input {}
 
     /** A peer's message arrived. The network may lose, delay, repeat and reorder messages. */

@@ -79,6 +79,11 @@ public final class RaftEngine implements Engine {
     }
 
     @Override
+    public long wakeNanos() {
+        return state.nowNanos() + state.config.commitNoticeNanos();
+    }
+
+    @Override
     public Bearings bearings() {
         return bearings;
     }

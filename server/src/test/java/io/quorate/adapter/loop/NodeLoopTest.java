@@ -63,10 +63,18 @@ class NodeLoopTest {
 
     /** Follows, and counts its steps as terms. */
     private class Counting implements Engine {
+        private long wakeNanos;
+
         @Override
         public List<Effect> step(long nowNanos, Input input) {
             steps.incrementAndGet();
+            wakeNanos = nowNanos + 1_000_000;
             return List.of();
+        }
+
+        @Override
+        public long wakeNanos() {
+            return wakeNanos;
         }
 
         @Override
