@@ -25,6 +25,11 @@ public final class Alarm {
         return afterNanos - Math.floorMod(afterNanos, periodNanos) + periodNanos;
     }
 
+    /** The time from which delays count. */
+    public long nowNanos() {
+        return nowNanos;
+    }
+
     /** There is work at this time, or at once if it has passed. */
     public void at(long nanos) {
         after(nanos - nowNanos);

@@ -1,5 +1,6 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
@@ -24,6 +25,9 @@ final class Applying {
      * single entry may look at twice as many.
      */
     private static final long WORK_A_TURN_MAX = 32 << 20;
+
+    /** How long entries wait before they are offered to a stalled store again. */
+    private static final long STALL_NANOS = 5_000_000;
 
     /** Receives each applied entry, in order. */
     interface Listener {
@@ -82,6 +86,11 @@ final class Applying {
     /** Whether this turn may apply another batch. */
     boolean hasTime() {
         return batches < BATCHES_A_TURN_MAX && work < WORK_A_TURN_MAX;
+    }
+
+    /** Entries still wait after a turn, because it had no time left or the store is stalled. */
+    void arm(Alarm alarm) {
+        alarm.after(hasTime() ? STALL_NANOS : 0);
     }
 
     /**

@@ -84,10 +84,17 @@ final class Clocking {
 
     /** Whether something is due, and no entry with the time is under way. */
     boolean isDue(long nowNanos) {
+        return nanosUntilDue(nowNanos) <= 0;
+    }
+
+    /**
+     * How long until {@link #isDue}; the highest possible value if time alone does not bring that.
+     */
+    long nanosUntilDue(long nowNanos) {
         OptionalLong now = time.at(nowNanos);
-        if (isUnderWay || now.isEmpty()) return false;
+        if (isUnderWay || now.isEmpty()) return Long.MAX_VALUE;
         OptionalLong deadline = state.nextDeadline();
-        return deadline.isPresent() && deadline.getAsLong() <= now.getAsLong();
+        return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
     }
 
     /**

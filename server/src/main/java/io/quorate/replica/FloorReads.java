@@ -1,5 +1,6 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 
@@ -40,6 +41,9 @@ final class FloorReads {
     private long lastAsked;
     private int rounds;
 
+    /** No waiting read has an earlier deadline. */
+    private long dueNanos;
+
     FloorReads(Reads.Server server, Observer observer) {
         this.server = server;
         this.observer = observer;
@@ -70,6 +74,7 @@ final class FloorReads {
             fail(read);
         } else {
             long wait = Math.min(read.waitNanosMax(), WAIT_NANOS_MAX);
+            if (waiting.isEmpty() || wait < dueNanos - nowNanos) dueNanos = nowNanos + wait;
             waiting.add(new Waiting(++lastNumber, nowNanos + wait, read));
         }
     }
@@ -101,14 +106,22 @@ final class FloorReads {
 
     /** Ends the wait of reads whose time is over. */
     void expire(long nowNanos) {
+        if (waiting.isEmpty()) return;
+        var next = new Alarm(nowNanos);
         List<Waiting> late = new ArrayList<>();
         for (Waiting each : waiting) {
             if (nowNanos - each.deadlineNanos() >= 0) late.add(each);
+            else next.at(each.deadlineNanos());
         }
+        dueNanos = next.nanos();
         for (Waiting each : late) {
             waiting.remove(each);
             fail(each.read());
         }
+    }
+
+    void arm(Alarm alarm) {
+        if (!waiting.isEmpty()) alarm.at(dueNanos);
     }
 
     private void fail(Arrival.ReadSession read) {

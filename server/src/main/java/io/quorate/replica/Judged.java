@@ -1,5 +1,6 @@
 package io.quorate.replica;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
@@ -11,6 +12,7 @@ import io.quorate.replica.digest.Digests;
 record Judged(
         GroupId group,
         ReplicaPorts ports,
+        Proposing writes,
         Snapshotting snapshots,
         KeyValueMachine state,
         Runnable conceal)
@@ -19,6 +21,11 @@ record Judged(
     @Override
     public void send(NodeId to, DigestMessage message) {
         ports.outbox().send(group, to, message);
+    }
+
+    @Override
+    public void propose(Bytes command, Runnable over) {
+        writes.gather(command, over);
     }
 
     @Override

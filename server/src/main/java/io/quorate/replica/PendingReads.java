@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,6 +68,10 @@ final class PendingReads {
             else late += fail(next.asked().answers(), failure);
         }
         return late;
+    }
+
+    void arm(Alarm alarm) {
+        for (Confirmed each : confirmed) alarm.at(each.asked().stampNanos() + WAIT_NANOS_MAX);
     }
 
     /** Ends the wait of all reads. */

@@ -1,5 +1,6 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
@@ -75,6 +76,10 @@ final class PendingWrites {
     int expire(long nowNanos, Failure failure) {
         if (nowNanos < dueNanos) return 0;
         return end(waiting -> waiting.untilNanos() <= nowNanos, failure);
+    }
+
+    void arm(Alarm alarm) {
+        if (dueNanos != Long.MAX_VALUE) alarm.at(dueNanos);
     }
 
     /** Ends the wait of all writes that are in the log. Returns how many there were. */

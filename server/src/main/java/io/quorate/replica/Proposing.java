@@ -2,14 +2,15 @@ package io.quorate.replica;
 
 import static io.quorate.core.command.Limits.DUE_KEYS_MAX;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
+import io.quorate.core.Timed;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
-import io.quorate.replica.history.Keeping;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * Brings writes into the log. The replica proposes all writes of a turn together at its end, and
  * answers each caller when the entry is applied.
  */
-final class Proposing {
+final class Proposing implements Timed {
 
     /**
      * How many writes share one entry with the time. That entry ends twice as many keys with a time
@@ -28,8 +29,7 @@ final class Proposing {
     private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
 
     private final Clocking clocking;
-    private final Keeping keeping;
-    private final Raising raising;
+
     private final Observer observer;
     private final PendingWrites pending = new PendingWrites();
     private List<Arrival.Write> gathered = new ArrayList<>();
@@ -38,10 +38,9 @@ final class Proposing {
     /** The number of the replica's own commands that are under way. */
     private int own;
 
-    Proposing(Clocking clocking, Keeping keeping, Raising raising, Observer observer) {
+    Proposing(Clocking clocking, Observer observer) {
         this.clocking = clocking;
-        this.keeping = keeping;
-        this.raising = raising;
+
         this.observer = observer;
     }
 
@@ -64,7 +63,7 @@ final class Proposing {
     }
 
     /** No caller waits for it, so it does not count as a request in flight. */
-    private Arrival.Write own(Bytes command, Runnable over) {
+    Arrival.Write own(Bytes command, Runnable over) {
         own++;
         Runnable ended =
                 () -> {
@@ -95,22 +94,16 @@ final class Proposing {
     }
 
     /** Ends the wait for writes of an earlier leadership whose time is over. */
-    void expire(long nowNanos) {
+    @Override
+    public void tick(long nowNanos) {
         var unknown = new Failure.OutcomeUnknown("the leader stepped down");
         int expired = pending.expire(nowNanos, unknown);
         if (expired > 0) observer.failed(unknown, expired);
     }
 
-    /**
-     * Proposes what is due: the time of the log, a compaction of old history, and a new cluster
-     * version.
-     */
-    void tick(long nowNanos) {
-        raising.due().ifPresent(command -> gather(command, raising::over));
-        keeping.due(nowNanos, clocking.at(nowNanos))
-                .map(CommandCodec::encode)
-                .ifPresent(command -> gather(command, () -> {}));
-        if (clocking.isDue(nowNanos)) gather(clocking.whenDue(nowNanos, this::own));
+    @Override
+    public void arm(Alarm alarm) {
+        pending.arm(alarm);
     }
 
     /**

@@ -41,12 +41,15 @@ final class Raising {
 
     /** The command that raises the version, if it is time for one and none is under way. */
     Optional<Bytes> due() {
-        if (isUnderWay || !bearings.leads()) return Optional.empty();
-        if (state.clusterVersion() == ClusterVersion.NEWEST) return Optional.empty();
-        int common = understoodByAll();
-        if (common <= state.clusterVersion()) return Optional.empty();
+        if (!isDue()) return Optional.empty();
         isUnderWay = true;
-        return Optional.of(CommandCodec.encode(new Command.RaiseVersion(common)));
+        return Optional.of(CommandCodec.encode(new Command.RaiseVersion(understoodByAll())));
+    }
+
+    boolean isDue() {
+        if (isUnderWay || !bearings.leads()) return false;
+        int version = state.clusterVersion();
+        return version < ClusterVersion.NEWEST && version < understoodByAll();
     }
 
     /** The command was applied, or its outcome is unknown. */

@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.OptionalLong;
  * conditions hold once an index that the engine has confirmed is applied. A session's read is also
  * served as soon as its floor is reached.
  */
-final class Reads {
+final class Reads implements Timed {
 
     /** Gives access to the state. */
     interface Server {
@@ -26,6 +28,8 @@ final class Reads {
         /** Another member that has everything that was committed, if one is known. */
         Optional<NodeId> leader();
     }
+
+    private static final Failure STALLED = new Failure.Overloaded("store");
 
     private final Server server;
     private final Observer observer;
@@ -115,12 +119,17 @@ final class Reads {
                 answer -> server.serve(answer, server.standing()));
     }
 
-    /** Time has passed. */
-    void tick(long nowNanos) {
+    @Override
+    public void tick(long nowNanos) {
         behind.expire(nowNanos);
-        Failure stalled = new Failure.Overloaded("store");
-        int late = pending.expire(nowNanos, stalled);
-        if (late > 0) observer.readsFailed(stalled, late);
+        int late = pending.expire(nowNanos, STALLED);
+        if (late > 0) observer.readsFailed(STALLED, late);
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        behind.arm(alarm);
+        pending.arm(alarm);
     }
 
     /** Ends the wait of all reads, including those of this turn. */

@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
@@ -22,6 +24,7 @@ import io.quorate.replica.history.Removal;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -32,8 +35,6 @@ import java.util.Queue;
  */
 public final class Replica implements Resident {
 
-    private static final long TICK_NANOS = 5_000_000;
-
     private final GroupId group;
     private final Engine engine;
     private final Bearings bearings;
@@ -41,24 +42,24 @@ public final class Replica implements Resident {
     private final ReplicaPorts ports;
 
     private final Raising raising;
+    private final Clocking clocking;
+    private final Serving serving;
     private final Proposing writes;
     private final Reads reads;
     private final PendingChanges changes = new PendingChanges();
-    private final Promises promises = new Promises();
     private final Applying applying;
     private final Compaction compaction;
     private final Removal removal;
     private final Snapshotting snapshots;
     private final Fitness fitness = new Fitness();
     private final Digests digests;
-
     private final Admission admission;
+    private final Effects effects;
+    private final List<Timed> timed;
 
-    private Standing standing;
     private Members connected;
     private boolean isInstalling;
     private long nowNanos;
-    private long tickedNanos;
 
     public Replica(
             NodeId self,
@@ -72,21 +73,36 @@ public final class Replica implements Resident {
         this.bearings = engine.bearings();
         this.state = state;
         this.ports = ports;
-        var keeping = new Keeping(state, limits.history().keep());
         this.raising = new Raising(bearings, state);
-        this.writes =
-                new Proposing(new Clocking(bearings, state), keeping, raising, ports.observer());
+        this.clocking = new Clocking(bearings, state);
+        this.serving = new Serving(bearings, state);
+        this.writes = new Proposing(clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
-        this.reads = new Reads(this.new Reading(), ports.observer());
+        this.reads = new Reads(serving, ports.observer());
         this.applying = new Applying(state, limits);
         this.snapshots = new Snapshotting(group, ports, limits, engine, this.new Snapshotted());
         this.compaction =
                 new Compaction(group, ports.durability(), ports.flusher(), limits, snapshots);
-        this.standing = Standing.of(bearings.round(), state);
-        var judged = new Judged(group, ports, snapshots, state, this::conceal);
+        var judged = new Judged(group, ports, writes, snapshots, state, this::conceal);
         this.digests =
                 new Digests(self, bearings, state, ports.scrubbing(), limits.digests(), judged);
         this.admission = new Admission(bearings, fitness, applying, digests);
+        this.effects =
+                new Effects(
+                        group,
+                        bearings,
+                        ports,
+                        new Promises(),
+                        applying,
+                        writes,
+                        reads,
+                        changes,
+                        serving,
+                        snapshots,
+                        compaction);
+        var keeping = new Keeping(state, limits.history().keep());
+        var upkeep = new Upkeep(state, writes, admission, raising, keeping, clocking);
+        this.timed = List.of(reads, snapshots, digests, writes, upkeep, removal);
         digests.begin();
     }
 
@@ -108,7 +124,12 @@ public final class Replica implements Resident {
 
     @Override
     public long wakeNanos() {
-        return tickedNanos + TICK_NANOS;
+        var alarm = new Alarm(nowNanos);
+        alarm.at(engine.wakeNanos());
+        for (Timed part : timed) part.arm(alarm);
+        ports.watches().arm(alarm, bearings.leader().isPresent());
+        if (mayApply()) applying.arm(alarm);
+        return alarm.nanos();
     }
 
     @Override
@@ -124,6 +145,8 @@ public final class Replica implements Resident {
     @Override
     public void turn(long now, Queue<Arrival> arrivals) {
         nowNanos = now;
+        if (!bearings.leads()) fitness.follows(nowNanos);
+        ports.watches().tick(nowNanos, bearings.leader().isPresent());
         for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
             raising.hear(next);
             take(next);
@@ -132,9 +155,10 @@ public final class Replica implements Resident {
         reads.ask(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
         step(new Input.TurnEnds());
         connect();
-        stand();
         apply();
         reads.applied(state.applied().index());
+        clocking.look(nowNanos);
+        digests.turnEnds(nowNanos);
         ports.watches().turnEnds(bearings.round());
         ports.outbox().flush();
     }
@@ -161,20 +185,7 @@ public final class Replica implements Resident {
             }
             case Arrival.Change change -> change(change);
             case Arrival.Transfer transfer -> step(changes.transfer(transfer));
-            case Arrival.Tick _ -> {
-                tickedNanos = nowNanos;
-                step(new Input.Tick());
-                reads.tick(nowNanos);
-                snapshots.tick(nowNanos);
-                ports.watches().tick(nowNanos, bearings.leader().isPresent());
-                handOverIfUnfit();
-                digests.tick(nowNanos);
-                digests.propose(nowNanos)
-                        .ifPresent(command -> writes.gather(command, digests::proposed));
-                writes.expire(nowNanos);
-                if (admission.whyNotWrite().isEmpty()) writes.tick(nowNanos);
-                removal.tick(nowNanos);
-            }
+            case Arrival.Tick _ -> tick();
             case Arrival.FromPeer peer -> {
                 switch (peer.message()) {
                     case SnapshotMessage message ->
@@ -186,13 +197,13 @@ public final class Replica implements Resident {
             case Arrival.FromShelf shelf -> snapshots.take(nowNanos, shelf.answer());
             case Arrival.Scrubbed of -> digests.read(nowNanos, of.scan(), of.progress());
             case Arrival.AskDigests ask ->
-                    digests.ask(status -> ask.answer().compared(status, stand()));
+                    digests.ask(status -> ask.answer().compared(status, serving.standing()));
             case Arrival.Met met -> step(new Input.Met(met.node(), met.incarnation()));
             case Arrival.HistoryRead(PageRead read) -> removal.take(read);
             case Arrival.OfWatch of -> ports.watches().take(of.signal());
             case Arrival.PeerClosed closed -> step(new Input.ConnectionClosed(closed.peer()));
             case Arrival.Persisted persisted -> {
-                promises.durable(persisted.ticket(), this::send);
+                effects.durable(persisted.ticket());
                 step(new Input.Persisted(persisted.ticket()));
             }
             case Arrival.Fetched fetched ->
@@ -215,12 +226,15 @@ public final class Replica implements Resident {
         }
     }
 
+    private void tick() {
+        step(new Input.Tick());
+        if (bearings.leads()) handOverIfUnfit();
+        for (Timed part : timed) part.tick(nowNanos);
+    }
+
     /** Hands over the leadership if this node cannot do its work. Nobody waits for the result. */
     private void handOverIfUnfit() {
-        if (!bearings.leads()) {
-            fitness.follows(nowNanos);
-            return;
-        }
+
         fitness.leads(nowNanos, bearings.commitIndex(), bearings.lastIndex());
         switch (fitness.next(nowNanos, bearings.round())) {
             case LEAD_ON -> {}
@@ -230,40 +244,7 @@ public final class Replica implements Resident {
     }
 
     private void step(Input input) {
-        for (Effect effect : engine.step(nowNanos, input)) interpret(effect);
-    }
-
-    private void interpret(Effect effect) {
-        switch (effect) {
-            case Effect.Send send -> ports.outbox().send(group, send.to(), send.message());
-            case Effect.SendOnceDurable promise -> promises.add(promise, this::send);
-            case Effect.Persist persist -> ports.durability().persist(group, persist);
-            case Effect.Apply apply -> applying.commit(apply.entries());
-            case Effect.Accepted accepted -> writes.accepted(accepted.first(), accepted.requests());
-            case Effect.LeadershipEnded _ -> {
-                writes.leadershipEnded(nowNanos);
-                changes.abandonMemberships(new Failure.OutcomeUnknown("the leader stepped down"));
-            }
-            case Effect.RefuseProposals refuse ->
-                    writes.refused(refuse.requests(), Failure.of(refuse.refusal()));
-            case Effect.Reconfigured done ->
-                    changes.done(done.request(), stand(), bearings.leader());
-            case Effect.Transferred done ->
-                    changes.done(done.request(), stand(), Optional.of(done.leader()));
-            case Effect.RefuseRequest refuse ->
-                    changes.refused(refuse.request(), Failure.of(refuse.refusal()));
-            case Effect.ServeRead serve -> reads.confirmed(serve.ticket(), serve.index());
-            case Effect.RefuseRead refuse ->
-                    reads.refused(refuse.ticket(), Failure.of(refuse.refusal()));
-            case Effect.FetchEntries fetch -> ports.durability().fetch(group, fetch);
-            case Effect.SendSnapshot send -> snapshots.begin(nowNanos, send.to());
-            case Effect.Released released -> compaction.released(released.index());
-            case Effect.Note note -> ports.observer().event(note.event());
-        }
-    }
-
-    private void send(Effect.SendOnceDurable promise) {
-        ports.outbox().send(group, promise.to(), promise.message());
+        for (Effect effect : engine.step(nowNanos, input)) effects.carryOut(nowNanos, effect);
     }
 
     /**
@@ -280,7 +261,6 @@ public final class Replica implements Resident {
             }
             fitness.applied();
             ports.watches().applied();
-            stand();
             ports.observer().applied(count.get(), state.applied().index());
             step(new Input.Applied(state.applied().index()));
         }
@@ -293,34 +273,8 @@ public final class Replica implements Resident {
 
     private void applied(Entry entry, Outcome outcome) {
         compaction.applied(entry);
-        writes.applied(entry, outcome, stand());
+        writes.applied(entry, outcome, serving.standing());
         if (entry.kind() == Entry.Kind.COMMAND) digests.applied(entry.index(), entry.payload());
-    }
-
-    /** Determines the current position. The same object is reused until the position changes. */
-    private Standing stand() {
-        long round = bearings.round();
-        if (!standing.isAt(round, state)) standing = Standing.of(round, state);
-        return standing;
-    }
-
-    /** What the replica does for reads. */
-    private final class Reading implements Reads.Server {
-
-        @Override
-        public Standing standing() {
-            return standing;
-        }
-
-        @Override
-        public void serve(ReadAnswer answer, Standing shown) {
-            answer.serve(state, shown);
-        }
-
-        @Override
-        public Optional<NodeId> leader() {
-            return bearings.leads() ? Optional.empty() : bearings.leader();
-        }
     }
 
     /** What the replica does for a snapshot. */
@@ -354,7 +308,6 @@ public final class Replica implements Resident {
             abandon(new Failure.OutcomeUnknown("a snapshot has replaced this member's data"));
             Members members = state.members().orElse(Members.NONE);
             step(new Input.SnapshotInstalled(state.applied(), members));
-            stand();
         }
 
         /** A snapshot that ends after the current state may replace it, even one given up. */

@@ -15,7 +15,8 @@ public interface Resident {
 
     /**
      * When the resident needs its next {@link Arrival.Tick}, on the clock of its turns. The loop
-     * asks after each turn. The first turn has a tick. An early tick does no harm.
+     * asks after each turn. The first turn has a tick, and so has every turn for which this time
+     * has come. An early tick does no harm.
      */
     long wakeNanos();
 

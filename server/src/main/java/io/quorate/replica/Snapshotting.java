@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
@@ -22,7 +24,7 @@ import java.util.OptionalLong;
  * A replica's part in snapshots. It passes arrivals on to the sending and the receiving side, and
  * acts on their results.
  */
-final class Snapshotting implements Sending.Owner, Receiving.Owner, Compaction.Receivers {
+final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compaction.Receivers {
 
     /** What the replica does. */
     interface Owner {
@@ -51,6 +53,9 @@ final class Snapshotting implements Sending.Owner, Receiving.Owner, Compaction.R
         long releasedIndex();
     }
 
+    /** How often a transfer that is under way gets its share of the rate, and is checked. */
+    private static final long PACE_NANOS = 5_000_000;
+
     private final GroupId group;
     private final ReplicaPorts ports;
     private final Engine engine;
@@ -59,6 +64,7 @@ final class Snapshotting implements Sending.Owner, Receiving.Owner, Compaction.R
     private final Receiving receiving;
     private final CatchingUp catchingUp;
     private long nowNanos;
+    private long tickedNanos;
 
     /**
      * @param engine its status says how far the other members are
@@ -104,11 +110,21 @@ final class Snapshotting implements Sending.Owner, Receiving.Owner, Compaction.R
         sending.stop();
     }
 
-    void tick(long now) {
+    @Override
+    public void tick(long now) {
         nowNanos = now;
+        tickedNanos = now;
         sending.tick(now);
         receiving.tick(now);
         if (!catchingUp.isEmpty()) catchingUp.tick(now, engine.status());
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        boolean isBusy = !sending.isIdle() || !receiving.isIdle() || !catchingUp.isEmpty();
+        if (isBusy) alarm.at(tickedNanos + PACE_NANOS);
+        else if (receiving.hasStaleLeftovers()) alarm.atOnce();
+        else sending.armRelease(alarm);
     }
 
     void receive(long now, NodeId from, SnapshotMessage message) {

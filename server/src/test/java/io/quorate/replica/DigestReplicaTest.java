@@ -202,7 +202,11 @@ class DigestReplicaTest {
         }
         cluster.runUntil(
                 "the version",
-                () -> cluster.members().stream().allMatch(member -> member.clusterVersion() == 2));
+                () ->
+                        cluster.members().stream()
+                                .allMatch(
+                                        member ->
+                                                member.clusterVersion() == ClusterVersion.NEWEST));
         cluster.disturb(
                 message ->
                         message instanceof SnapshotMessage

@@ -58,6 +58,10 @@ final class ReplicaMember implements Durability, Observer {
     private Journal journal;
     private KeyValueMachine state;
     private Replica replica;
+
+    /** The replica that has had its first tick. */
+    private Replica ticked;
+
     private boolean isUp;
     private boolean isDiskStuck;
     private boolean isCondemned;
@@ -179,7 +183,9 @@ final class ReplicaMember implements Durability, Observer {
         if (!isUp) return;
         if (!isDiskStuck) sync();
         steps.run();
-        mailbox.add(new Arrival.Tick());
+        if (ticked != replica || nowNanos - replica.wakeNanos() >= 0)
+            mailbox.add(new Arrival.Tick());
+        ticked = replica;
         replica.turn(nowNanos, mailbox);
     }
 

@@ -63,6 +63,7 @@ final class SimulatedProcess
     private final KeyValueMachine state;
     private final WatchHub watches;
     private final Replica replica;
+    private final SimulatedTimer timer;
     private final SimulatedEntrance entrance;
     private final boolean isWitness;
 
@@ -98,6 +99,7 @@ final class SimulatedProcess
         if (isWitness) world.invariants().recovered(host.index(), recovered);
         entrance = new SimulatedEntrance(host, world, members);
         actor = new SimulatedJournal(journal, this);
+        timer = new SimulatedTimer(world, host.clock(), this, random, this::scheduleTurn);
         states = new StateWork(shelf, new SimulatedShelf(this), this::post);
         var engine = new RaftEngine(Settings.of(host, world), host.id(), recovered, random.split());
         Engine observed = ObservedEngine.of(host, world, engine);
@@ -121,7 +123,6 @@ final class SimulatedProcess
         meet(host.id(), host.ties().incarnation(), version);
         greet();
         actor.wake();
-        tick();
     }
 
     /** The process is no more: nothing that it has under way comes to anything. */
@@ -163,21 +164,6 @@ final class SimulatedProcess
         return journal.firstIndex(GroupId.FIRST);
     }
 
-    private void tick() {
-        long period = host.clock().globalNanos(world.swarm().tickNanos());
-        later(
-                0,
-                () -> {
-                    mailbox.add(new Arrival.Tick());
-                    turn();
-                    world.scheduler().after(period, this::tickUnlessOver);
-                });
-    }
-
-    private void tickUnlessOver() {
-        if (isAlive) tick();
-    }
-
     void hear(NodeId peer, long incarnation, int clusterVersion, PeerMessage message) {
         if (!entrance.hears(peer, incarnation)) return;
         meet(peer, incarnation, clusterVersion);
@@ -199,11 +185,7 @@ final class SimulatedProcess
         if (isTurnScheduled) return;
         isTurnScheduled = true;
         long wait = Math.max(wakeNanos(), busyUntilNanos - world.nowNanos());
-        later(wait, this::scheduledTurn);
-    }
-
-    private void scheduledTurn() {
-        if (isTurnScheduled) turn();
+        later(wait, this::turn);
     }
 
     /** Changes of the membership that wait in the mailbox are lost. */
@@ -230,10 +212,12 @@ final class SimulatedProcess
     private void turn() {
         isTurnScheduled = false;
         requestsInMailbox = 0;
+        if (timer.isDue()) mailbox.add(new Arrival.Tick());
         int arrivals = mailbox.size();
         long now = host.clock().at(world.nowNanos());
         replica.turn(now, mailbox);
         busyUntilNanos = world.nowNanos() + host.slowed(arrivals * ARRIVAL_NANOS);
+        timer.set(replica.wakeNanos());
         ReplicaStatus status = replica.status();
         if (isWitness) world.invariants().turned(host.index(), status);
         else entrance.requireHarmless(status);

@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
  * @param operationsMin that the run must have before the faults may end
  * @param chaosNanosMin how long the faults last at least
  * @param thinkNanos what a caller waits between two operations, on average
- * @param tickNanos how often a node's engine hears of the time, by its own clock
+ * @param lateNanosMax how late a node's timer may ring
  * @param cacheBytes of the state machine
  * @param everyNthThroughCodec of the peers' messages is encoded and decoded; 0 for none
  * @param diskLosses how many disks may be damaged or lost
@@ -44,7 +44,7 @@ record Swarm(
         int operationsMin,
         long chaosNanosMin,
         long thinkNanos,
-        long tickNanos,
+        long lateNanosMax,
         RaftConfig raft,
         Limits limits,
         JournalLimits journal,

@@ -13,7 +13,8 @@ import io.quorate.core.Machine;
  *   <li>it answers every {@link Effect.Apply} with {@link Input.Applied}, unless {@link
  *       Input.SnapshotInstalled} or {@link Input.StateGivenUp} comes first;
  *   <li>it eventually answers every {@link Effect.SendSnapshot} with {@link Input.SnapshotEnded};
- *   <li>it sends {@link Input.Tick} in its first turn, and whenever {@link #wakeNanos} has come;
+ *   <li>it sends {@link Input.Tick} in its first turn, and in every turn for which {@link
+ *       #wakeNanos} has come;
  *   <li>it never uses the number of a read or of a request twice in one process.
  * </ol>
  */

@@ -29,8 +29,8 @@ final class CatchUp {
     }
 
     /**
-     * Whether this learner has caught up now. Must be called at least once a tick while the answer
-     * matters.
+     * Whether this learner has caught up now. Must be called at least once a heartbeat while the
+     * answer matters.
      */
     boolean isCaughtUp(Progress learner) {
         Round round = rounds.get(learner.peer);

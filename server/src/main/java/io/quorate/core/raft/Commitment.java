@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
@@ -154,9 +155,19 @@ final class Commitment {
         }
     }
 
+    /** The next piece is read from the journal as soon as the last one is applied. */
+    void arm(Alarm alarm) {
+        boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
+        if (hasMore && !isStateGivenUp && mayFetch()) alarm.atOnce();
+    }
+
+    private boolean mayFetch() {
+        return fetchTicket == 0 && state.log.appliedIndex() >= applyingIndex;
+    }
+
     /** Reads entries from the journal that are not in memory, piece by piece. */
     private void fetch(long end) {
-        if (fetchTicket != 0 || state.log.appliedIndex() < applyingIndex) return;
+        if (!mayFetch()) return;
         fetchTicket = state.outbox.nextFetch();
         long to = Math.min(end, state.log.firstIndex() - 1);
         state.outbox.add(

@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
@@ -130,6 +131,13 @@ final class Election {
                 && isOverdue()
                 && !state.word.binds(state.nowNanos())
                 && mayCampaign();
+    }
+
+    /** A server that does not lead wakes to campaign, or to forget a silent leader. */
+    void arm(Alarm alarm) {
+        if (!isOverdue()) alarm.at(deadlineNanos);
+        else if (isDue() || state.leader().isPresent()) alarm.atOnce();
+        else alarm.ifAhead(state.word.bindsUntilNanos());
     }
 
     private boolean mayCampaign() {

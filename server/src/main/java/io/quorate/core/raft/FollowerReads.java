@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Refusal;
@@ -79,6 +80,10 @@ final class FollowerReads {
             waiting -= late.tickets().size();
             for (long ticket : late.tickets()) refuse(ticket, new Refusal.NotConfirmed());
         }
+    }
+
+    void arm(Alarm alarm) {
+        if (!asked.isEmpty()) alarm.at(asked.peekFirst().deadlineNanos());
     }
 
     /** Ends all requests, because the leader cannot be reached or has stopped leading. */

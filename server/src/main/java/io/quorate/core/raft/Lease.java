@@ -40,9 +40,7 @@ final class Lease {
     /** Whether a round without reads should begin, so that the lease does not run out. */
     boolean isRoundDue() {
         if (!state.config.isLeaseOn()) return false;
-        return lastRound == 0
-                || state.nowNanos() - beganAtNanos[slot(lastRound)]
-                        >= state.config.heartbeatNanos();
+        return lastRound == 0 || state.hasBeatenSince(beganAtNanos[slot(lastRound)]);
     }
 
     void roundBegins(long round) {

@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
 
@@ -114,6 +115,11 @@ final class Progress {
 
     boolean hasWaitedLongerThan(long nanos, long nowNanos) {
         return !inflight.isEmpty() && nowNanos - waitingSinceNanos > nanos;
+    }
+
+    /** Sets the alarm to the first moment at which {@link #hasWaitedLongerThan} holds. */
+    void armRepeat(Alarm alarm, long nanos) {
+        if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
 
     /** A message leaves for the follower, with or without entries. */

@@ -5,6 +5,7 @@ import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
 
+import java.util.Collections;
 import java.util.Optional;
 
 /** A server's state in terms that fit every engine. */
@@ -38,5 +39,18 @@ record RaftBearings(RaftState state) implements Bearings {
     @Override
     public Members members() {
         return state.members();
+    }
+
+    /** The same as a copy, with what a leader knows of its followers. */
+    EngineStatus copy(Replication replication) {
+        return new EngineStatus(
+                state.publicRole(),
+                state.currentTerm(),
+                state.leader(),
+                state.commitIndex(),
+                state.log.lastIndex(),
+                state.isLeader() ? replication.matchIndexes() : Collections.emptySortedMap(),
+                state.members(),
+                state.memberships.index());
     }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
  * @param electionTimeoutNanos T: a follower waits for its leader between T and 2 T, at random; a
  *     leader that hears from no quorum for T steps down; a server that has heard from a leader
  *     gives no vote for T
- * @param heartbeatNanos the longest time in which a leader sends a follower nothing
- * @param commitNoticeNanos after this time, the next tick tells an idle follower of a new
- *     commitIndex
+ * @param heartbeatNanos the longest time in which a leader sends a follower nothing. Heartbeats
+ *     leave at its multiples on the node's clock
+ * @param commitNoticeNanos after this time, a leader tells an idle follower of a new commitIndex
  * @param retransmitNanos messages are repeated if they are not acknowledged for this long
  * @param closedDelayMinNanos when the connection from the leader closes, a node asks for pre-votes
  *     after a random delay of at least this

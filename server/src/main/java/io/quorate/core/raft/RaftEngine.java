@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Bearings;
@@ -26,7 +27,6 @@ import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.RequestVoteReply;
 import io.quorate.core.raft.RaftMessage.TimeoutNow;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -45,7 +45,7 @@ public final class RaftEngine implements Engine {
     private static final int DISK_TIMEOUTS = 2;
 
     private final RaftState state;
-    private final Bearings bearings;
+    private final RaftBearings bearings;
     private final Election election;
     private final Commitment commitment;
     private final Following following;
@@ -80,7 +80,14 @@ public final class RaftEngine implements Engine {
 
     @Override
     public long wakeNanos() {
-        return state.nowNanos() + state.config.commitNoticeNanos();
+        var alarm = new Alarm(state.nowNanos());
+        followerReads.arm(alarm);
+        transfer.arm(alarm);
+        commitment.arm(alarm);
+        readRounds.arm(alarm);
+        if (state.isLeader()) replication.arm(alarm);
+        else election.arm(alarm);
+        return alarm.nanos();
     }
 
     @Override
@@ -90,15 +97,7 @@ public final class RaftEngine implements Engine {
 
     @Override
     public EngineStatus status() {
-        return new EngineStatus(
-                state.publicRole(),
-                state.currentTerm(),
-                state.leader(),
-                state.commitIndex(),
-                state.log.lastIndex(),
-                state.isLeader() ? replication.matchIndexes() : Collections.emptySortedMap(),
-                state.members(),
-                state.memberships.index());
+        return bearings.copy(replication);
     }
 
     @Override
@@ -243,7 +242,7 @@ public final class RaftEngine implements Engine {
     }
 
     private void receive(NodeId from, PeerMessage message) {
-        Optional<String> malformed = whyMalformed(from, message);
+        Optional<String> malformed = Validity.whyMalformed(state, from, message);
         if (malformed.isPresent()) {
             state.outbox.note(new Event.MalformedMessage(from, malformed.get()));
         } else if (state.memberships.committed().isRemoved(from)) {
@@ -265,12 +264,6 @@ public final class RaftEngine implements Engine {
                         || message instanceof AppendEntries
                         || message instanceof ReadIndex;
         if (isRequest) state.outbox.send(from, new Removed(state.currentTerm()));
-    }
-
-    private Optional<String> whyMalformed(NodeId from, PeerMessage message) {
-        if (!(message instanceof RaftMessage raft)) return Optional.of("not a message of Raft");
-        if (from.equals(state.self)) return Optional.of("from this node itself");
-        return Validity.whyMalformed(raft, state.currentTerm());
     }
 
     /**

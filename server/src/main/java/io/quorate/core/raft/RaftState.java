@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Durable;
@@ -80,6 +81,15 @@ final class RaftState {
 
     long nowNanos() {
         return nowNanos;
+    }
+
+    /** When the first heartbeat after a time is due. All groups of a node have the same beats. */
+    long beatAfter(long nanos) {
+        return Alarm.nextBeat(nanos, config.heartbeatNanos());
+    }
+
+    boolean hasBeatenSince(long nanos) {
+        return nowNanos - beatAfter(nanos) >= 0;
     }
 
     void advanceTo(long now) {

@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Membership.Purpose;
@@ -88,6 +89,12 @@ final class ReadRounds {
     void beginRound() {
         if (!arrived.isEmpty() && state.commitIndex() >= termStartIndex) takeArrived();
         if (lease.isRoundDue()) lease.roundBegins(++lastRound);
+    }
+
+    /** Reads that found too many rounds under way get theirs as soon as one has ended. */
+    void arm(Alarm alarm) {
+        if (arrived.isEmpty() || state.commitIndex() < termStartIndex) return;
+        if (rounds.size() < state.config.bounds().readRoundsMax()) alarm.atOnce();
     }
 
     private void takeArrived() {

@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
@@ -197,6 +198,21 @@ final class Replication {
         }
     }
 
+    /**
+     * A leader wakes at every beat, even without followers. In between it wakes to repeat entries,
+     * to tell of a commit, and to see whether it has lost its quorum.
+     */
+    void arm(Alarm alarm) {
+        alarm.at(state.beatAfter(state.nowNanos()));
+        for (Progress follower : followers.values()) {
+            follower.armRepeat(alarm, state.config.retransmitNanos());
+            alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
+            if (follower.sentCommit() < state.commitIndex()) {
+                alarm.at(follower.sentAtNanos() + state.config.commitNoticeNanos());
+            }
+        }
+    }
+
     /** A follower that does not answer gets only heartbeats, so that nothing piles up for it. */
     private boolean sendEntries(Progress follower, long round, long heldByAll) {
         if (!isHeardFrom(follower)) return false;
@@ -228,7 +244,7 @@ final class Replication {
     private boolean isHeartbeatDue(Progress follower, long round) {
         long quietNanos = state.nowNanos() - follower.sentAtNanos();
         return follower.sentRound() < round
-                || quietNanos >= state.config.heartbeatNanos()
+                || state.hasBeatenSince(follower.sentAtNanos())
                 || (follower.sentCommit() < state.commitIndex()
                         && quietNanos >= state.config.commitNoticeNanos());
     }

@@ -1,5 +1,6 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Event;
@@ -142,6 +143,13 @@ final class Transfer {
             awaiting = Optional.empty();
             refuse(request);
         }
+    }
+
+    void arm(Alarm alarm) {
+        if (awaiting.isPresent()) alarm.at(awaiting.get().deadlineNanos());
+        if (handing.isEmpty()) return;
+        alarm.at(handing.get().deadlineNanos());
+        alarm.ifAhead(handing.get().applyUntilNanos());
     }
 
     private boolean isPast(long deadlineNanos) {

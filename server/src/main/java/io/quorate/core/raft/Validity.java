@@ -1,6 +1,8 @@
 package io.quorate.core.raft;
 
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
@@ -22,6 +24,13 @@ import java.util.Optional;
 final class Validity {
 
     private Validity() {}
+
+    /** Why a server must ignore what a peer has sent; empty if it need not. */
+    static Optional<String> whyMalformed(RaftState state, NodeId from, PeerMessage message) {
+        if (!(message instanceof RaftMessage raft)) return Optional.of("not a message of Raft");
+        if (from.equals(state.self)) return Optional.of("from this node itself");
+        return whyMalformed(raft, state.currentTerm());
+    }
 
     /** Why a message is invalid for a server in this term; empty if it is valid. */
     static Optional<String> whyMalformed(RaftMessage message, long currentTerm) {

@@ -35,6 +35,10 @@ final class Word {
         return nowNanos - startedAtNanos < earlierNanos;
     }
 
+    long bindsUntilNanos() {
+        return startedAtNanos + earlierNanos;
+    }
+
     /** The time that the next start has to know. */
     long longestNanos(long nowNanos) {
         return binds(nowNanos) ? Math.max(earlierNanos, ownNanos) : ownNanos;

@@ -8,7 +8,10 @@ import java.util.SortedSet;
 /** An event about digests, for logs and metrics. */
 public sealed interface DigestEvent {
 
-    /** The members' states after one entry were compared. */
+    /**
+     * The members' states after one entry were compared. Repeated while they stay alike and
+     * unchanged.
+     */
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**

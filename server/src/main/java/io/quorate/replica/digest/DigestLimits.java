@@ -3,7 +3,7 @@ package io.quorate.replica.digest;
 /**
  * How often members compare and scrub their states.
  *
- * @param periodNanos from one comparison of all members' digests to the next
+ * @param periodNanos the least time from one comparison of all members' digests to the next
  * @param scrubBytesPerSecond how fast a scrub reads the store; 0 turns scrubs off
  * @param scrubPauseNanos from the end of one scrub to the beginning of the next
  */
@@ -17,5 +17,9 @@ public record DigestLimits(long periodNanos, long scrubBytesPerSecond, long scru
     /** A comparison every 2 s, and a scrub 10 minutes after the last one. */
     public static DigestLimits defaults(long scrubBytesPerSecond) {
         return new DigestLimits(2 * SECOND, scrubBytesPerSecond, 600 * SECOND);
+    }
+
+    boolean compares() {
+        return periodNanos != NEVER.periodNanos;
     }
 }

@@ -6,9 +6,18 @@ import io.quorate.core.engine.PeerMessage;
 /**
  * A member's report to the leader on its state.
  *
- * @param index the entry after which the report describes the state
+ * @param index the entry after which the report describes the state; 0 in a {@link #wish}
  */
 public record DigestMessage(long index, Said said) implements PeerMessage {
+
+    /** Asks the leader for a comparison. What it says belongs to no entry, and counts in none. */
+    static DigestMessage wish(Said said) {
+        return new DigestMessage(0, said);
+    }
+
+    boolean isWish() {
+        return index == 0;
+    }
 
     @Override
     public int bytes() {

@@ -1,10 +1,13 @@
 package io.quorate.replica.digest;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReport;
 import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
@@ -25,19 +28,23 @@ import java.util.function.Consumer;
  * Checks that this replica's state matches its log. Each member computes the digest of its state
  * after one particular entry, and reports it to the leader. The leader writes all reports into the
  * log as one entry, and the next reports describe the states after that entry. So all members see
- * the same reports and reach the same verdict, and a comparison costs one entry.
+ * the same reports and reach the same verdict, and a comparison costs one entry. A leader writes
+ * one only while a member has news, so an idle group writes nothing.
  *
  * <p>A member replaces its state only if it differs from a majority's, and only with an undamaged
  * state from that majority. Its log is still good, so the member continues to vote and to
  * acknowledge entries. But it does not serve its state, does not lead and sends no snapshots.
  */
-public final class Digests {
+public final class Digests implements Timed {
 
     /** The replica, as digests need it. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
         void send(NodeId to, DigestMessage message);
+
+        /** Proposes a command, and calls back when it is applied or has failed. */
+        void propose(Bytes command, Runnable over);
 
         /** Asks a member for a snapshot that ends after the last entry applied here. */
         void askForState(NodeId member);
@@ -54,6 +61,9 @@ public final class Digests {
 
     /** How long a member may take to begin sending its state before another one is asked. */
     private static final long ASK_NANOS = 1_000_000_000L;
+
+    /** The {@link ClusterVersion} from which every member tells its leader when it has news. */
+    private static final int WISHES_VERSION = ClusterVersion.WITH_GROUPS;
 
     /** How many callers may wait for a comparison. */
     private static final int ASKING_MAX = 64;
@@ -81,6 +91,10 @@ public final class Digests {
     private final DigestLimits limits;
     private final Owner owner;
     private final Scrub scrub;
+    private final Pace comparing;
+    private final Pace wishing;
+    private final Pace confirming;
+    private final Pace askingForState = new Pace(ASK_NANOS);
     private final Collecting collecting = new Collecting();
     private final List<Asking> asking = new ArrayList<>();
 
@@ -91,9 +105,7 @@ public final class Digests {
     private SortedSet<NodeId> majority = NOBODY;
 
     private Optional<NodeId> asked = Optional.empty();
-    private long askedNanos;
-    private boolean hasProposed;
-    private long proposedNanos;
+    private boolean isWished;
     private boolean isUnderWay;
 
     public Digests(
@@ -108,6 +120,9 @@ public final class Digests {
         this.state = state;
         this.limits = limits;
         this.owner = owner;
+        this.comparing = new Pace(limits.periodNanos());
+        this.wishing = new Pace(limits.periodNanos());
+        this.confirming = new Pace(limits.periodNanos());
         this.scrub = new Scrub(state, scrubbing, limits, this::scrubbed);
         // No entry is applied to a state after the one that condemned it. A state that has come
         // further is another one, from a member that had applied that entry and was not in doubt.
@@ -183,14 +198,60 @@ public final class Digests {
         asking.clear();
     }
 
-    /** Time has passed. */
+    @Override
     public void tick(long nowNanos) {
         scrub.tick(nowNanos);
-        if (!isGivenUp() || owner.isReceiving()) return;
-        if (asked.isPresent() && nowNanos - askedNanos < ASK_NANOS) return;
-        askedNanos = nowNanos;
-        asked = Optional.of(nextToAsk());
-        owner.askForState(asked.get());
+        if (isToCompare() && comparing.take(nowNanos)) compare();
+        if (isToWish() && wishing.take(nowNanos)) {
+            owner.send(bearings.leader().orElseThrow(), DigestMessage.wish(said()));
+        }
+        if (isToAskForState() && askingForState.take(nowNanos)) {
+            asked = Optional.of(nextToAsk());
+            owner.askForState(asked.get());
+        }
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        scrub.arm(alarm);
+        if (isToCompare()) comparing.arm(alarm);
+        if (isToWish()) wishing.arm(alarm);
+        if (isToAskForState()) askingForState.arm(alarm);
+    }
+
+    /** Reports once a period that the last comparison still holds. Heartbeats bring the turns. */
+    public void turnEnds(long nowNanos) {
+        boolean isCurrent =
+                bearings.leader().isPresent() && state.applied().index() == bearings.commitIndex();
+        if (isCurrent && confirming.take(nowNanos) && !hasNews()) reportVerdict();
+    }
+
+    private boolean isToCompare() {
+        if (!limits.compares() || !bearings.leads() || isUnderWay) return false;
+        return isWished || !mayRest() || hasNews();
+    }
+
+    private boolean isToWish() {
+        boolean follows = !bearings.leads() && bearings.leader().isPresent();
+        return limits.compares() && follows && mayRest() && hasNews();
+    }
+
+    private boolean isToAskForState() {
+        return isGivenUp() && !owner.isReceiving();
+    }
+
+    private boolean mayRest() {
+        return state.clusterVersion() >= WISHES_VERSION;
+    }
+
+    /** Whether a caller waits, or the last comparison does not show that this state is right. */
+    private boolean hasNews() {
+        if (!asking.isEmpty() || !(state.digestVerdict() instanceof DigestVerdict.Alike))
+            return true;
+        for (DigestReport report : state.digestReports().all()) {
+            if (report.node().equals(self)) return !report.said().equals(said());
+        }
+        return true;
     }
 
     private NodeId nextToAsk() {
@@ -200,29 +261,22 @@ public final class Digests {
         return majority.first();
     }
 
-    /** The command with which a leader compares all states, if one is due. */
-    public Optional<Bytes> propose(long nowNanos) {
-        boolean isDue = !hasProposed || nowNanos - proposedNanos >= limits.periodNanos();
-        if (limits.periodNanos() == Long.MAX_VALUE || !bearings.leads()) return Optional.empty();
-        if (isUnderWay || !isDue) return Optional.empty();
-        hasProposed = true;
-        proposedNanos = nowNanos;
+    /** Proposes the command that compares all states. */
+    private void compare() {
         isUnderWay = true;
+        isWished = false;
         DigestReports all = collecting.of(bearings.members());
         if (state.clusterVersion() == ClusterVersion.FIRST) all = all.inTheFirstForm();
-        return Optional.of(CommandCodec.encode(new Command.CompareDigests(all)));
-    }
-
-    /** The proposed command was applied, or its outcome is unknown. */
-    public void proposed() {
-        isUnderWay = false;
+        owner.propose(
+                CommandCodec.encode(new Command.CompareDigests(all)), () -> isUnderWay = false);
     }
 
     /** A command that compares digests was applied, as the last of its batch. */
     public void applied(long index, Bytes command) {
         if (!CommandCodec.comparesDigests(command)) return;
         boolean wasSound = isSound();
-        owner.event(new DigestEvent.Compared(state.digestReports().index(), state.digestVerdict()));
+        reportVerdict();
+        wishing.reset();
         takeToHeart();
         if (wasSound && !isSound()) condemn();
         // A state that is waiting to be replaced may be gone before its report is in the log.
@@ -248,9 +302,17 @@ public final class Digests {
         owner.condemned();
     }
 
-    private void tell(long index) {
+    private void reportVerdict() {
+        owner.event(new DigestEvent.Compared(state.digestReports().index(), state.digestVerdict()));
+    }
+
+    private Said said() {
         var comes = new Said.Comes(state.revision(), state.digest());
-        Said said = isRotten ? new Said.Damaged(Optional.of(comes)) : comes;
+        return isRotten ? new Said.Damaged(Optional.of(comes)) : comes;
+    }
+
+    private void tell(long index) {
+        Said said = said();
         collecting.take(index, self, said);
         if (bearings.leads()) return;
         bearings.leader().ifPresent(leader -> owner.send(leader, new DigestMessage(index, said)));
@@ -264,9 +326,10 @@ public final class Digests {
         }
     }
 
-    /** Takes a member's report on its state. */
+    /** Takes a member's report on its state, or its wish for a comparison. */
     public void receive(NodeId from, DigestMessage message) {
-        collecting.take(message.index(), from, message.said());
+        if (message.isWish()) isWished = true;
+        else collecting.take(message.index(), from, message.said());
     }
 
     /** A piece of a scrub was read. */
@@ -288,6 +351,7 @@ public final class Digests {
         isRotten = false;
         majority = NOBODY;
         asked = Optional.empty();
+        askingForState.reset();
         installedIndex = state.applied().index();
         scrub.breakOff();
     }

@@ -1,5 +1,7 @@
 package io.quorate.replica.digest;
 
+import io.quorate.core.Alarm;
+import io.quorate.core.Timed;
 import io.quorate.core.command.Digest;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.KeyValueMachine;
@@ -14,7 +16,7 @@ import java.util.function.Consumer;
  * that was kept. A row that rots on the disk changes only the first of the two. The scrub reads a
  * view, so later writes do not matter.
  */
-final class Scrub {
+final class Scrub implements Timed {
 
     /** How much one piece of work reads, and the rest of its last row. Other work waits for it. */
     private static final int PIECE_BYTES = 128 << 10;
@@ -62,8 +64,8 @@ final class Scrub {
         return run.map(now -> now.bytes).orElse(0L);
     }
 
-    /** Time has passed. */
-    void tick(long nowNanos) {
+    @Override
+    public void tick(long nowNanos) {
         if (limits.scrubBytesPerSecond() == 0) return;
         if (run.isEmpty()) {
             if (hasRun && nowNanos - endedNanos < limits.scrubPauseNanos()) return;
@@ -74,6 +76,14 @@ final class Scrub {
         }
         rate.refill(nowNanos);
         readOn();
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (limits.scrubBytesPerSecond() == 0 || state.applied().index() == 0) return;
+        if (!hasRun) alarm.atOnce();
+        else if (run.isEmpty()) alarm.at(endedNanos + limits.scrubPauseNanos());
+        else if (!run.get().isReading) rate.arm(alarm);
     }
 
     private void readOn() {

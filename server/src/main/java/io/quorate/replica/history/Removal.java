@@ -1,5 +1,7 @@
 package io.quorate.replica.history;
 
+import io.quorate.core.Alarm;
+import io.quorate.core.Timed;
 import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.ForgottenPage;
 import io.quorate.core.state.ForgottenStretch;
@@ -13,7 +15,7 @@ import io.quorate.core.state.KeyValueMachine;
  *
  * <p>Owned by the replica's loop.
  */
-public final class Removal {
+public final class Removal implements Timed {
 
     private final KeyValueMachine state;
     private final HistoryReads reads;
@@ -40,12 +42,22 @@ public final class Removal {
     }
 
     /** Time has passed. Reads the next page if one is due. */
+    @Override
     public void tick(long nowNanos) {
-        if (isReading || nowNanos < notBeforeNanos) return;
-        if (removed >= state.compactedRevision()) return;
+        if (!hasWork() || nowNanos < notBeforeNanos) return;
         isReading = true;
         notBeforeNanos = nowNanos + limits.pageNanos();
         reads.read(new PageWork(installs, state.view(), next, limits.pageRows()));
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (!hasWork()) return;
+        alarm.at(Math.max(notBeforeNanos, alarm.nowNanos()));
+    }
+
+    private boolean hasWork() {
+        return !isReading && removed < state.compactedRevision();
     }
 
     /** A page was read. It is ignored if the state was replaced in the meantime. */

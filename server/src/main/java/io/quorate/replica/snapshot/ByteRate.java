@@ -1,5 +1,7 @@
 package io.quorate.replica.snapshot;
 
+import io.quorate.core.Alarm;
+
 /**
  * Limits a rate of bytes. Unused bytes count for a tenth of a second, so that no burst follows a
  * pause. A single request may use more than is left, and the next one then waits until that is made
@@ -39,6 +41,12 @@ public final class ByteRate {
     /** Whether nothing may be used now. */
     public boolean isSpent() {
         return left <= 0;
+    }
+
+    /** Sets the alarm to a time at which {@link #refill} leaves something to use. */
+    public void arm(Alarm alarm) {
+        long owedMillis = (long) ((1 - left) * 1e3 / bytesPerSecond) + 1;
+        alarm.at(refilledNanos + owedMillis * 1_000_000);
     }
 
     /** Uses this many bytes. */

@@ -375,10 +375,14 @@ public final class Receiving {
      * without them. Until then they wait for the next offer.
      */
     private void dropLeftovers() {
-        if (!mayHaveLeftovers) return;
         if (commitAtStart < 0) commitAtStart = owner.commitIndex();
-        if (owner.commitIndex() == commitAtStart) return;
+        if (!hasStaleLeftovers()) return;
         mayHaveLeftovers = false;
         snapshots.drop();
+    }
+
+    /** Whether the next tick without a transfer has such parts to delete. */
+    public boolean hasStaleLeftovers() {
+        return mayHaveLeftovers && owner.commitIndex() != commitAtStart;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.replica.snapshot;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.LogId;
@@ -315,6 +316,16 @@ public final class Sending {
                     }
                 });
         for (NodeId to : silent) end(to, "it does not answer");
+    }
+
+    /** Whether no member gets a snapshot or waits for one. */
+    public boolean isIdle() {
+        return transfers.isEmpty() && denied.isEmpty();
+    }
+
+    /** Sets the alarm to the time at which an unused snapshot is released. */
+    public void armRelease(Alarm alarm) {
+        if (current.isPresent()) alarm.at(wantedNanos + limits.keepNanos());
     }
 
     /** The progress of all receivers. */

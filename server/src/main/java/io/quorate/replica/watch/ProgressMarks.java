@@ -1,5 +1,7 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.Alarm;
+
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -36,6 +38,10 @@ final class ProgressMarks {
     private void checkWhenDue(Watcher watcher) {
         watcher.markCheckNanos = watcher.markDueNanos;
         checks.add(new Check(watcher.markCheckNanos, watcher));
+    }
+
+    void arm(Alarm alarm) {
+        if (!checks.isEmpty()) alarm.at(checks.first().atNanos());
     }
 
     /** Finds the watches that have got no message for as long as they allow. */

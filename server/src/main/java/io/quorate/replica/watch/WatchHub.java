@@ -1,5 +1,6 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.FeedPage;
@@ -195,13 +196,21 @@ public final class WatchHub {
         return Optional.ofNullable(watchers.get(id));
     }
 
-    /** Time has passed. */
+    /** Tells the time, at the beginning of every turn. */
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
         if (hasLeader) leaderlessSinceNanos = Optional.empty();
         else if (leaderlessSinceNanos.isEmpty()) leaderlessSinceNanos = Optional.of(now);
         if (isLeaderlessForLong()) endSome(new WatchEnd.NoLeader());
         marks.due(nowNanos, this::owesMark);
+    }
+
+    /** Says when the hub needs a turn: for a mark, or because there is no leader. */
+    public void arm(Alarm alarm, boolean hasLeader) {
+        if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
+        if (watchers.isEmpty()) return;
+        marks.arm(alarm);
+        leaderlessSinceNanos.ifPresent(since -> alarm.at(since + limits.leaderlessNanos()));
     }
 
     private boolean isLeaderlessForLong() {

@@ -135,6 +135,11 @@ class DigestsTest {
         }
 
         @Override
+        public void propose(Bytes command, Runnable over) {
+            throw new AssertionError("it does not lead");
+        }
+
+        @Override
         public void askForState(NodeId member) {
             throw new AssertionError("no majority is known");
         }

@@ -1,0 +1,72 @@
+package io.quorate.simulation;
+
+import io.quorate.core.InvariantViolation;
+
+import java.util.SplittableRandom;
+
+/** The one timer of a loop. It rings only when the loop has asked for it, and a little late. */
+final class SimulatedTimer {
+
+    /** No work of a run takes this many turns without a break. */
+    private static final int RESTLESS_TURNS_MAX = 2_000;
+
+    private static final long NOT_SET = Long.MAX_VALUE;
+
+    private final World world;
+    private final NodeClock clock;
+    private final SimulatedJournal.Host process;
+    private final SplittableRandom random;
+    private final Runnable ring;
+    private long wakeNanos;
+    private long looksAtNanos = NOT_SET;
+    private int restlessTurns;
+
+    /** It is due at first. */
+    SimulatedTimer(
+            World world,
+            NodeClock clock,
+            SimulatedJournal.Host process,
+            SplittableRandom random,
+            Runnable ring) {
+        this.world = world;
+        this.clock = clock;
+        this.process = process;
+        this.random = random;
+        this.ring = ring;
+        wakeNanos = clock.at(world.nowNanos());
+    }
+
+    boolean isDue() {
+        return leftNanos() <= 0;
+    }
+
+    private long leftNanos() {
+        return wakeNanos - clock.at(world.nowNanos());
+    }
+
+    /** Sets it to a time of the node's clock. */
+    void set(long nanos) {
+        wakeNanos = nanos;
+        restlessTurns = isDue() ? restlessTurns + 1 : 0;
+        InvariantViolation.require(restlessTurns < RESTLESS_TURNS_MAX, "a loop never sleeps");
+        look();
+    }
+
+    private void look() {
+        if (isDue()) {
+            ring.run();
+            return;
+        }
+        long sleep = clock.globalNanos(leftNanos()) + 1;
+        long at = world.nowNanos() + sleep;
+        if (at >= looksAtNanos) return;
+        looksAtNanos = at;
+        process.later(
+                sleep + random.nextLong(world.swarm().lateNanosMax()),
+                () -> {
+                    if (looksAtNanos != at) return;
+                    looksAtNanos = NOT_SET;
+                    look();
+                });
+    }
+}
