@@ -35,7 +35,9 @@ import java.util.TreeSet;
  *   peers      the incarnations of the peers that this node met
  *   ties       which journal is its own, and how the node stands in its cluster
  *   journal/   the log
- *   store/     the state machine
+ *   store/     the state machine of group 1
+ *   roster     the other groups of this node, once there are any
+ *   groups/    their state machines
  * </pre>
  */
 public final class DataDirectory implements AutoCloseable {

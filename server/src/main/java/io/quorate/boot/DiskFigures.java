@@ -1,61 +1,76 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.grpc.StorageFigures;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.Journal;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Figures on the disk. The journal's thread updates its figures here after each batch, and any
  * thread may read them.
  */
-final class DiskFigures implements StorageFigures {
+final class DiskFigures {
 
     /** The average covers about this many syncs. */
     private static final int SYNCS = 16;
 
     private final Journal journal;
-    private final KeyValueMachine state;
-    private volatile long journalFirstIndex;
+    private final Map<GroupId, Long> firstIndexes = new ConcurrentHashMap<>();
     private volatile long journalBytes;
     private volatile long journalSyncNanos;
 
-    DiskFigures(Journal journal, KeyValueMachine state) {
+    /** Called before the journal's thread starts. */
+    DiskFigures(Journal journal, Directory directory) {
         this.journal = journal;
-        this.state = state;
-        journalChanged();
+        this.journalBytes = journal.bytes();
+        changed(GroupId.FIRST);
+        directory.homes().forEach(home -> changed(home.group()));
     }
 
-    /** Updates the journal's figures. Called on the journal's thread, or before it starts. */
-    void journalChanged() {
-        journalFirstIndex = journal.firstIndex(GroupId.FIRST);
-        journalBytes = journal.bytes();
+    /** A group's part of the journal has changed. Called on the journal's thread. */
+    void changed(GroupId group) {
+        firstIndexes.put(group, journal.firstIndex(group));
     }
 
     /** A batch became durable. Called on the journal's thread. */
     void synced(long nanos) {
         long before = journalSyncNanos;
         journalSyncNanos = before == 0 ? nanos : before + (nanos - before) / SYNCS;
-        journalChanged();
+        journalBytes = journal.bytes();
+        changed(GroupId.FIRST);
     }
 
-    @Override
-    public long journalSyncMicros() {
-        return journalSyncNanos / 1_000;
+    /** A group has ended. */
+    void forget(GroupId group) {
+        firstIndexes.remove(group);
     }
 
-    @Override
-    public long journalFirstIndex() {
-        return journalFirstIndex;
-    }
+    /** The figures as one group sees them. */
+    StorageFigures of(GroupId group, KeyValueMachine state) {
+        return new StorageFigures() {
+            @Override
+            public long journalSyncMicros() {
+                return journalSyncNanos / 1_000;
+            }
 
-    @Override
-    public long journalBytes() {
-        return journalBytes;
-    }
+            @Override
+            public long journalFirstIndex() {
+                return firstIndexes.getOrDefault(group, 1L);
+            }
 
-    @Override
-    public long storeBytes() {
-        return state.storeBytes();
+            @Override
+            public long journalBytes() {
+                return journalBytes;
+            }
+
+            @Override
+            public long storeBytes() {
+                return state.storeBytes();
+            }
+        };
     }
 }

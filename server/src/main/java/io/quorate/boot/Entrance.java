@@ -1,19 +1,21 @@
 package io.quorate.boot;
 
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.boot.Happenings.Kind;
 import io.quorate.core.NodeId;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Footing;
+import io.quorate.replica.node.Residents;
 import io.quorate.replica.watch.WatchHub;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,21 +31,21 @@ final class Entrance implements Belonging.Owner {
 
     private final KvdConfig config;
     private final Storage storage;
-    private final NodeLoop loop;
+    private final Residents residents;
     private final EventLoop eventLoop;
     private final Happenings happenings;
-    private Optional<WatchHub> watches = Optional.empty();
+    private final Set<WatchHub> watches = new LinkedHashSet<>();
     private Footing current;
 
     Entrance(
             KvdConfig config,
             Storage storage,
-            NodeLoop loop,
+            Residents residents,
             EventLoop eventLoop,
             Happenings happenings) {
         this.config = config;
         this.storage = storage;
-        this.loop = loop;
+        this.residents = residents;
         this.eventLoop = eventLoop;
         this.happenings = happenings;
         this.current = storage.ties().footing();
@@ -62,10 +64,15 @@ final class Entrance implements Belonging.Owner {
         return belonging;
     }
 
-    /** Takes the watches, which show the state too. Called before the loop runs. */
-    void guard(WatchHub hub, Footing footing) {
-        watches = Optional.of(hub);
-        if (footing instanceof Footing.Refused refused) shut(refused.by());
+    /** Takes the watches of a group, which show its state too. */
+    void guard(WatchHub hub) {
+        watches.add(hub);
+        if (current instanceof Footing.Refused refused) shut(refused.by());
+    }
+
+    /** The group of these watches has ended. */
+    void release(WatchHub hub) {
+        watches.remove(hub);
     }
 
     @Override
@@ -75,9 +82,9 @@ final class Entrance implements Belonging.Owner {
         say(footing);
         if (footing instanceof Footing.Refused refused) {
             shut(refused.by());
-        } else if (loop.isRefusing()) {
-            loop.refuseAll(Optional.empty());
-            watches.ifPresent(WatchHub::installed);
+        } else if (residents.isRefusing()) {
+            residents.refuseAll(Optional.empty());
+            watches.forEach(WatchHub::installed);
         }
     }
 
@@ -100,8 +107,8 @@ final class Entrance implements Belonging.Owner {
     }
 
     private void shut(NodeId knownBy) {
-        loop.refuseAll(Optional.of(new Failure.DiskLost(knownBy)));
-        watches.ifPresent(WatchHub::condemned);
+        residents.refuseAll(Optional.of(new Failure.DiskLost(knownBy)));
+        watches.forEach(WatchHub::condemned);
     }
 
     private void say(Footing footing) {

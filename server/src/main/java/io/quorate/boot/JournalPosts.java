@@ -5,7 +5,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
+import io.quorate.replica.node.Mailboxes;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +18,7 @@ final class JournalPosts implements JournalListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalPosts.class);
 
-    private final Arrivals arrivals;
+    private final Mailboxes mailboxes;
     private final DiskFigures figures;
     private final NodeMetrics metrics;
     private final Consumer<Throwable> fatal;
@@ -27,11 +27,11 @@ final class JournalPosts implements JournalListener {
      * @param fatal told that the journal failed; it must end the process
      */
     JournalPosts(
-            Arrivals arrivals,
+            Mailboxes mailboxes,
             DiskFigures figures,
             NodeMetrics metrics,
             Consumer<Throwable> fatal) {
-        this.arrivals = arrivals;
+        this.mailboxes = mailboxes;
         this.figures = figures;
         this.metrics = metrics;
         this.fatal = fatal;
@@ -39,12 +39,13 @@ final class JournalPosts implements JournalListener {
 
     @Override
     public void persisted(GroupId group, long ticket) {
-        arrivals.post(new Arrival.Persisted(ticket));
+        figures.changed(group);
+        mailboxes.post(group, new Arrival.Persisted(ticket));
     }
 
     @Override
     public void fetched(GroupId group, long ticket, List<Entry> entries) {
-        arrivals.post(new Arrival.Fetched(ticket, entries));
+        mailboxes.post(group, new Arrival.Fetched(ticket, entries));
     }
 
     @Override
@@ -56,7 +57,7 @@ final class JournalPosts implements JournalListener {
             metrics.disk().full();
             LOG.error("the disk is full: this node refuses writes, and still serves reads");
         }
-        arrivals.post(new Arrival.JournalRoom(hasRoom));
+        mailboxes.postAll(new Arrival.JournalRoom(hasRoom));
     }
 
     @Override

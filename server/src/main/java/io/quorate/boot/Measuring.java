@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.grpc.StorageFigures;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.peer.PeerListener;
@@ -88,7 +89,7 @@ final class Measuring {
         };
     }
 
-    static DiskReading disk(DiskFigures figures, Path dataDir) {
+    static DiskReading disk(StorageFigures figures, Path dataDir) {
         long free = 0;
         long size = 0;
         try {

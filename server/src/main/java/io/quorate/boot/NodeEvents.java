@@ -4,6 +4,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.Failure;
@@ -21,16 +22,20 @@ import java.util.stream.Collectors;
 /** Logs and counts the events of a replica. */
 final class NodeEvents implements Observer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+    private final GroupId group;
+    private final Logger log;
 
     private final NodeMetrics metrics;
     private final Consumer<Boolean> leaderKnown;
     private boolean isStalled;
 
     /**
-     * @param leaderKnown learns whether this node knows a leader
+     * @param leaderKnown learns whether this node knows a leader of group 1
      */
-    NodeEvents(NodeMetrics metrics, Consumer<Boolean> leaderKnown) {
+    NodeEvents(GroupId group, NodeMetrics metrics, Consumer<Boolean> leaderKnown) {
+        this.group = group;
+        String ofGroup = group.isFirst() ? "" : " group=" + group.value();
+        this.log = LoggerFactory.getLogger(NodeEvents.class.getName() + ofGroup);
         this.metrics = metrics;
         this.leaderKnown = leaderKnown;
     }
@@ -39,37 +44,37 @@ final class NodeEvents implements Observer {
     public void event(Event event) {
         switch (event) {
             case Event.RoleChanged changed ->
-                    LOG.info("role={} term={}", changed.role(), changed.round());
+                    log.info("role={} term={}", changed.role(), changed.round());
             case Event.LeaderChanged changed -> {
                 String leader = changed.leader().map(NodeId::name).orElse("none");
-                LOG.info("leader={} term={}", leader, changed.round());
+                log.info("leader={} term={}", leader, changed.round());
                 if (changed.leader().isPresent()) metrics.leaderChanged();
-                leaderKnown.accept(changed.leader().isPresent());
+                if (group.isFirst()) leaderKnown.accept(changed.leader().isPresent());
             }
             case Event.CampaignBegan began -> {
                 metrics.campaignBegan();
-                LOG.info("campaign term={} why={}", began.round(), began.why());
+                log.info("campaign term={} why={}", began.round(), began.why());
             }
             case Event.SteppedDown down -> {
                 metrics.steppedDown();
-                LOG.info("stepped down term={} why={}", down.round(), down.why());
+                log.info("stepped down term={} why={}", down.round(), down.why());
             }
             case Event.MembersChanged changed -> {
-                LOG.info("members index={} {}", changed.index(), show(changed.members()));
-                metrics.peers().members(changed.members().ids());
+                log.info("members index={} {}", changed.index(), show(changed.members()));
+                if (group.isFirst()) metrics.peers().members(changed.members().ids());
             }
             case Event.HandOverBegan began ->
-                    LOG.info("handing over term={} to={}", began.round(), began.to());
+                    log.info("handing over term={} to={}", began.round(), began.to());
             case Event.HandOverFailed failed ->
-                    LOG.warn("not handed over term={} to={}", failed.round(), failed.to());
+                    log.warn("not handed over term={} to={}", failed.round(), failed.to());
             case Event.Removed removed ->
-                    LOG.error(
+                    log.error(
                             "{} reports that this node was removed from the cluster: stop it, and"
                                     + " give a new node a new id",
                             removed.by());
             case Event.HoleFound found -> {
                 metrics.repairs().holeFound();
-                LOG.error(
+                log.error(
                         "mending: the journal has lost records after entry {}. The other members"
                                 + " send the log again, and this node does not vote until it has an"
                                 + " entry of term {}. Do not trust its disk",
@@ -78,12 +83,12 @@ final class NodeEvents implements Observer {
             }
             case Event.Mended mended -> {
                 metrics.repairs().mended();
-                LOG.info(
+                log.info(
                         "mended: the log is complete up to entry {}, and this node votes again",
                         mended.last().index());
             }
             case Event.MalformedMessage malformed ->
-                    LOG.warn("dropped from={} why={}", malformed.from(), malformed.why());
+                    log.warn("dropped from={} why={}", malformed.from(), malformed.why());
         }
     }
 
@@ -111,22 +116,22 @@ final class NodeEvents implements Observer {
         switch (event) {
             case SnapshotEvent.Taken taken -> {
                 metrics.snapshots().taken();
-                LOG.info(
+                log.info(
                         "snapshot taken index={} bytes={} files={}",
                         taken.index(),
                         taken.bytes(),
                         taken.files());
             }
-            case SnapshotEvent.NotTaken _ -> LOG.error("cannot take a snapshot: is the disk full?");
+            case SnapshotEvent.NotTaken _ -> log.error("cannot take a snapshot: is the disk full?");
             case SnapshotEvent.SendingBegan began ->
-                    LOG.info(
+                    log.info(
                             "snapshot offered to={} index={} bytes={}",
                             began.to(),
                             began.index(),
                             began.bytes());
             case SnapshotEvent.Sent sent -> {
                 metrics.snapshots().sent(sent.bytesSent(), sent.nanos());
-                LOG.info(
+                log.info(
                         "snapshot sent to={} index={} bytes={} seconds={}",
                         sent.to(),
                         sent.index(),
@@ -135,10 +140,10 @@ final class NodeEvents implements Observer {
             }
             case SnapshotEvent.NotSent not -> {
                 metrics.snapshots().notSent();
-                LOG.warn("snapshot not sent to={} why={}", not.to(), not.why());
+                log.warn("snapshot not sent to={} why={}", not.to(), not.why());
             }
             case SnapshotEvent.ReceivingBegan began ->
-                    LOG.info(
+                    log.info(
                             "snapshot comes from={} index={} bytes={} held={}",
                             began.from(),
                             began.index(),
@@ -146,11 +151,11 @@ final class NodeEvents implements Observer {
                             began.bytesHeld());
             case SnapshotEvent.DamagedFile damaged -> {
                 metrics.repairs().fileDamaged();
-                LOG.warn("snapshot from={}: {} is damaged", damaged.from(), damaged.file());
+                log.warn("snapshot from={}: {} is damaged", damaged.from(), damaged.file());
             }
             case SnapshotEvent.Installed installed -> {
                 metrics.snapshots().installed(installed.bytes(), installed.nanos());
-                LOG.info(
+                log.info(
                         "snapshot installed from={} index={} bytes={} seconds={}",
                         installed.from(),
                         installed.index(),
@@ -159,7 +164,7 @@ final class NodeEvents implements Observer {
             }
             case SnapshotEvent.NotInstalled not -> {
                 metrics.snapshots().notInstalled();
-                LOG.warn("snapshot not installed from={} why={}", not.from(), not.why());
+                log.warn("snapshot not installed from={} why={}", not.from(), not.why());
             }
         }
     }
@@ -171,28 +176,28 @@ final class NodeEvents implements Observer {
                     compared(index, verdict);
             case DigestEvent.Condemned(var majority) -> {
                 metrics.digests().condemned();
-                LOG.error(
+                log.error(
                         "this node's data is wrong. The node serves no reads until it has received"
                                 + " the data of {}",
                         majority.isEmpty() ? "a member of the majority" : "one of " + majority);
             }
             case DigestEvent.Replaced _ -> {
                 metrics.digests().replaced();
-                LOG.info("this node has received sound data, and serves reads again");
+                log.info("this node has received sound data, and serves reads again");
             }
             case DigestEvent.Scrubbed(long bytes, long nanos, var result) -> {
                 switch (result) {
                     case SOUND -> metrics.digests().scrubbed(bytes);
                     case ROTTEN -> {
                         metrics.digests().foundRotten(bytes);
-                        LOG.error(
+                        log.error(
                                 "the store is damaged: some rows differ from what this node wrote:"
                                         + " read bytes={}",
                                 bytes);
                     }
                     case BROKEN_OFF -> {}
                 }
-                LOG.debug("scrub {} bytes={} seconds={}", result, bytes, seconds(nanos));
+                log.debug("scrub {} bytes={} seconds={}", result, bytes, seconds(nanos));
             }
         }
     }
@@ -202,7 +207,7 @@ final class NodeEvents implements Observer {
             case DigestVerdict.Alike _ -> metrics.digests().alike();
             case DigestVerdict.Unsound(var nodes, var majority) -> {
                 metrics.digests().differ();
-                LOG.error(
+                log.error(
                         "members have different data index={} unsound={} majority={}",
                         index,
                         nodes,
@@ -210,7 +215,7 @@ final class NodeEvents implements Observer {
             }
             case DigestVerdict.Divided _ -> {
                 metrics.digests().divided();
-                LOG.error(
+                log.error(
                         "members have different data index={} and no majority agrees: the cluster"
                                 + " takes no writes. Run 'kvctl digest', and see 'End a division'"
                                 + " in docs/digest.md",
@@ -225,7 +230,7 @@ final class NodeEvents implements Observer {
 
     @Override
     public void applied(int entries, long appliedIndex) {
-        if (isStalled) LOG.info("the store takes writes again: applied={}", appliedIndex);
+        if (isStalled) log.info("the store takes writes again: applied={}", appliedIndex);
         isStalled = false;
     }
 
@@ -233,7 +238,7 @@ final class NodeEvents implements Observer {
     public void storeStalled() {
         if (!isStalled) {
             metrics.storeStalled();
-            LOG.warn("the store is busy: committed entries wait to be applied");
+            log.warn("the store is busy: committed entries wait to be applied");
         }
         isStalled = true;
     }

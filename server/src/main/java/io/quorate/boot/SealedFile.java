@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
  */
 final class SealedFile {
 
-    /** The largest such file that is read, in bytes. */
-    static final int BYTES_MAX = 256 * 1024;
+    /** The largest such file that is read, in bytes: more than the largest {@link Roster}. */
+    static final int BYTES_MAX = 4 << 20;
 
     private static final String SEAL = "crc32c: ";
 

@@ -4,6 +4,7 @@ import io.quorate.boot.Happenings.Kind;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Observer;
@@ -15,10 +16,12 @@ import java.util.stream.Collectors;
 /** Describes events at this node to people, in one sentence each. On the loop. */
 final class Sentences implements Observer {
 
+    private final GroupId group;
     private final Happenings happenings;
     private boolean isStalled;
 
-    Sentences(Happenings happenings) {
+    Sentences(GroupId group, Happenings happenings) {
+        this.group = group;
         this.happenings = happenings;
     }
 
@@ -149,7 +152,9 @@ final class Sentences implements Observer {
     @Override
     public void failed(Failure failure, int requests) {}
 
+    /** The everyday events of many groups would push everything else out of sight. */
     private void tell(Kind kind, String text) {
-        happenings.add(kind, text);
+        if (group.isFirst()) happenings.add(kind, text);
+        else if (kind == Kind.ALARM) happenings.add(kind, "group " + group.value() + ": " + text);
     }
 }

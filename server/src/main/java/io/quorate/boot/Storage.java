@@ -27,11 +27,13 @@ import java.util.Optional;
  * The opened and checked data of a node.
  *
  * @param ties as they are on the disk when the node starts
+ * @param roster as it is on the disk when the node starts
  * @param recovered what the engine begins with
  */
 record Storage(
         DataDirectory directory,
         Ties ties,
+        Roster roster,
         Journal journal,
         StateShelf shelf,
         RocksStores stores,
@@ -72,6 +74,7 @@ record Storage(
     private static Storage open(DataDirectory directory, KvdConfig config, StoreListener listener)
             throws IOException, JournalDamaged, JournalNewer {
         Optional<Ties> known = Ties.read(directory.path());
+        Roster roster = Roster.read(directory.path());
         Journal journal =
                 Journal.open(
                         FileDisk.open(directory.journal()),
@@ -83,12 +86,13 @@ record Storage(
             var state = new KeyValueMachine(shelf.live());
             try {
                 Members members = state.members().orElse(config.firstMembers());
-                if (members.isOnlyVoter(config.id())) journal.refuseHole();
                 Recovered recovered =
-                        journal.recovered(GroupId.FIRST, state.applied()).withMembers(members);
+                        GroupStorage.Log.in(journal, config.id())
+                                .after(GroupId.FIRST, state.applied(), members);
                 if (recovered.hole().isPresent()) journal.holes().forEach(LOG::error);
                 Ties ties = tie(known, directory, journal);
-                return new Storage(directory, ties, journal, shelf, stores, state, recovered);
+                return new Storage(
+                        directory, ties, roster, journal, shelf, stores, state, recovered);
             } catch (IOException | JournalDamaged refused) {
                 shelf.close();
                 throw refused;

@@ -112,6 +112,11 @@ public final class Replica implements Resident {
     }
 
     @Override
+    public boolean leads() {
+        return engine.bearings().leads();
+    }
+
+    @Override
     public int requestsInFlight() {
         return writes.size() + reads.size() + changes.size();
     }

@@ -19,6 +19,11 @@ public interface Resident {
      */
     long wakeNanos();
 
+    /** Whether this node leads the group. */
+    default boolean leads() {
+        return false;
+    }
+
     /** The number of client requests that wait or are in flight. */
     int requestsInFlight();
 

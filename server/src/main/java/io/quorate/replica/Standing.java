@@ -21,7 +21,7 @@ public record Standing(long term, Floor reached, long stalenessNanos) {
     }
 
     /** The position of a replica with this state in a term. */
-    static Standing of(long term, KeyValueMachine state) {
+    public static Standing of(long term, KeyValueMachine state) {
         return new Standing(term, new Floor(state.epoch(), state.revision()));
     }
 

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.NodeId;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Footing;
+import io.quorate.replica.node.Residents;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +31,7 @@ final class EntranceTest {
     private static final NodeId N3 = new NodeId("n3");
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final NodeLoop loop = new NodeLoop(channel.eventLoop(), 1, _ -> {}, _ -> {});
+    private final Residents residents = new Residents(1, () -> 0, _ -> {});
 
     @TempDir Path directory;
     private Path obstacle;
@@ -54,7 +54,7 @@ final class EntranceTest {
         KvdConfig config = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
         storage = Storage.open(config, StoreListener.NOBODY);
         belonging =
-                new Entrance(config, storage, loop, channel.eventLoop(), new Happenings())
+                new Entrance(config, storage, residents, channel.eventLoop(), new Happenings())
                         .belonging();
         obstacle = Files.createDirectory(directory.resolve(Ties.FILE + ".new"));
     }
@@ -89,7 +89,7 @@ final class EntranceTest {
     void aNodeThatLostItsDiskServesNobodyAtOnce() throws IOException {
         belonging.refused(N3);
         assertFalse(belonging.takesPart());
-        assertTrue(loop.isRefusing());
+        assertTrue(residents.isRefusing());
         diskHasRoom();
         assertEquals(new Footing.Refused(N3), stored());
     }

@@ -6,6 +6,7 @@ import io.quorate.adapter.http.JsonText;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.GroupId;
 import io.quorate.replica.digest.DigestEvent;
 
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class SentencesTest {
             Pattern.compile("\"kind\":\"(\\w+)\",\"text\":\"([^\"]*)\",\"times\":(\\d+)");
 
     private final Happenings happenings = new Happenings();
-    private final Sentences sentences = new Sentences(happenings);
+    private final Sentences sentences = new Sentences(GroupId.FIRST, happenings);
 
     /** Kind, sentence and how often, the oldest first. */
     private List<String> told() {

@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
 public final class StateThread implements StateWork.Place {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateThread.class);
+
+    /** The thread ends after this time without work, so that a quiet group needs none. */
+    private static final long IDLE_SECONDS_MAX = 5;
 
     /** A question to the shelf from outside the replica, for example for a client's snapshot. */
     public interface Asking<T> {
@@ -35,7 +39,13 @@ public final class StateThread implements StateWork.Place {
     private final Consumer<Throwable> fatal;
     private volatile boolean isStopping;
     private final ExecutorService thread =
-            Executors.newSingleThreadExecutor(Thread.ofPlatform().name("state").factory());
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    IDLE_SECONDS_MAX,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name("state").factory());
 
     /**
      * Takes over the shelf.
@@ -55,6 +65,7 @@ public final class StateThread implements StateWork.Place {
 
     @Override
     public void post(StateWork.Cost cost, StateWork.Piece piece) {
+        if (isStopping) return;
         thread.execute(
                 () -> {
                     if (isStopping) return;

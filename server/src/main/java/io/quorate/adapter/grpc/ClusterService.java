@@ -149,6 +149,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private void change(StreamObserver<ChangeResponse> responses, Asked asked) {
         try {
+            failures.requireFirstGroup();
             arrivals.post(new Arrival.Change(asked.change(), answer(responses, this::changed)));
         } catch (StatusRuntimeException invalid) {
             Answers.fail(responses, invalid);

@@ -8,21 +8,9 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
-import io.quorate.adapter.grpc.access.ViewReads;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.CallTracing;
 import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.call.MeantForHere;
-import io.quorate.adapter.grpc.kv.KvService;
-import io.quorate.adapter.grpc.kv.PastGets;
-import io.quorate.adapter.grpc.kv.Pipelines;
-import io.quorate.adapter.grpc.kv.RangeReads;
-import io.quorate.adapter.grpc.lock.ElectionsService;
-import io.quorate.adapter.grpc.lock.Locking;
-import io.quorate.adapter.grpc.lock.LocksService;
 import io.quorate.adapter.grpc.memory.Bounding;
 import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.memory.CallMemory;
@@ -31,7 +19,6 @@ import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.adapter.grpc.memory.UnreadAnswers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.PeerService;
-import io.quorate.adapter.grpc.relay.HandingOn;
 import io.quorate.adapter.grpc.relay.LeaderLine;
 import io.quorate.adapter.grpc.transport.Connections;
 import io.quorate.adapter.grpc.transport.Gathering;
@@ -39,21 +26,16 @@ import io.quorate.adapter.grpc.transport.KeepAlive;
 import io.quorate.adapter.grpc.transport.ReadsInTurn;
 import io.quorate.adapter.grpc.transport.Silence;
 import io.quorate.adapter.grpc.transport.Sockets;
-import io.quorate.adapter.grpc.watch.WatchService;
-import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Limits;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.watch.WatchHub;
+import io.quorate.replica.node.Mailboxes;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** This node's two listeners, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
@@ -92,15 +74,14 @@ public final class GrpcServers {
 
     private final EventLoop loop;
     private final HealthStatusManager health = new HealthStatusManager();
-    private final MaintenanceService maintenance;
+    private final Serving serving;
+    private final ByGroup groups;
     private final Server clients;
     private final Server peers;
     private final Connections clientConnections;
-    private final CallMemory memory = CallMemory.ofProcess();
-    private final ViewReads reads;
+    private final CallMemory memory;
     private final LeaderLine line;
-    private final HandingOn handingOn;
-    private final Pipelines pipelines;
+
     private final PeerService fromPeers;
     private final Connections peerConnections =
             new Connections(PEER_CONNECTIONS_MAX, pipeline -> pipeline.addFirst(new Gathering()));
@@ -108,27 +89,20 @@ public final class GrpcServers {
     /**
      * Creates the servers without listening yet.
      *
-     * @param keyspaces finds a keyspace by its name in the applied state; called on the loop
-     * @param pool reads ranges; must not be the loop
-     * @param snapshotBytesPerSecond the rate for all clients that save snapshots together
-     * @param calls learns which calls clients make
+     * @param mailboxes take the peers' messages
      * @param connectionsMax the limit on clients' connections
      */
     public GrpcServers(
-            EventLoop loop,
+            Serving serving,
             InetSocketAddress clientListen,
             InetSocketAddress peerListen,
-            GrpcPeers links,
-            Arrivals arrivals,
-            StorageFigures storage,
-            Function<String, Optional<Keyspace>> keyspaces,
-            WatchHub watches,
-            SnapshotSource snapshots,
-            Executor pool,
-            long snapshotBytesPerSecond,
-            CallListener calls,
+            Mailboxes mailboxes,
             int connectionsMax) {
-        this.loop = loop;
+        this.serving = serving;
+        this.loop = serving.loop();
+        this.memory = serving.memory();
+        this.groups = new ByGroup(serving);
+        GrpcPeers links = serving.links();
         var turns = new ReadsInTurn(loop, System::nanoTime);
         clientConnections =
                 new Connections(
@@ -138,39 +112,10 @@ public final class GrpcServers {
                                         turns.join(),
                                         new Silence(KeepAlive.USUAL),
                                         new Gathering()));
-        var failures = new Failures(links.directory());
-        var headers = new Headers(links.self());
-        var description = new StatusDescription(links.self(), headers, links.directory(), storage);
-        var names = new KeyspaceNames(arrivals::post, failures, keyspaces);
-        reads = new ViewReads(names, headers, failures, pool, memory.answers());
-        var past = new PastGets(reads);
-        var ranges = new RangeReads(reads);
-        maintenance =
-                new MaintenanceService(
-                        loop,
-                        arrivals,
-                        headers,
-                        failures,
-                        snapshots,
-                        snapshotBytesPerSecond,
-                        System::nanoTime);
-        var writes = new Writes(arrivals, failures, calls);
-        var locking =
-                new Locking(
-                        arrivals,
-                        writes,
-                        reads,
-                        names,
-                        headers,
-                        failures,
-                        watches,
-                        System::nanoTime);
-        pipelines = new Pipelines(loop, arrivals, names, headers, failures, past, calls, memory);
-        var tracing = new CallTracing(calls);
-        line = new LeaderLine(loop, links::otherLeader, memory.buffers());
-        handingOn = new HandingOn(loop, line, failures, links.self().clusterId());
-        fromPeers = new PeerService(links, arrivals);
-        var bounding = new Bounding(memory, failures);
+        var tracing = new CallTracing(serving.calls());
+        line = new LeaderLine(loop, memory.buffers());
+        fromPeers = new PeerService(links, mailboxes);
+        var bounding = new Bounding(memory, new Failures(links.directory()));
         var meantForHere = new MeantForHere(links.self().clusterId());
         clients =
                 builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
@@ -179,30 +124,9 @@ public final class GrpcServers {
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(Metered.factory(memory, loop))
-                        .intercept(handingOn)
                         .intercept(bounding)
                         .intercept(meantForHere)
-                        .addService(
-                                new KvService(
-                                        names, writes, headers, failures, past, ranges, pipelines))
-                        .addService(new KeyspacesService(writes, headers, failures, names))
-                        .addService(new ClientsService(writes, headers))
-                        .addService(
-                                new WatchService(
-                                        arrivals,
-                                        headers,
-                                        failures,
-                                        names,
-                                        watches,
-                                        memory.answers()))
-                        .addService(new LeasesService(arrivals, writes, headers, failures))
-                        .addService(new HistoryService(writes, headers))
-                        .addService(new LocksService(locking))
-                        .addService(new ElectionsService(locking))
-                        .addService(
-                                new ClusterService(headers, description, arrivals, failures, links))
-                        .addService(maintenance)
-                        .addService(new DigestsService(arrivals, headers))
+                        .addServices(groups.services(ByGroup.Port.CLIENTS))
                         .addService(health.getHealthService())
                         .build();
         tracing.serve(clients.getServices());
@@ -219,7 +143,7 @@ public final class GrpcServers {
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
                         .addService(fromPeers);
-        for (ServerServiceDefinition service : clients.getServices()) {
+        for (ServerServiceDefinition service : groups.services(ByGroup.Port.PEERS)) {
             ofPeers.addService(
                     ServerInterceptors.interceptForward(service, meantForHere, bounding));
         }
@@ -261,7 +185,16 @@ public final class GrpcServers {
     public void start() throws IOException {
         peers.start();
         clients.start();
-        maintenance.start();
+    }
+
+    /** Serves a consensus group from now on. On the loop. */
+    public void serve(ServedGroup group) {
+        groups.add(group.id(), new GroupServices(serving, line, group));
+    }
+
+    /** Stops serving a group that has ended. On the loop. */
+    public void drop(GroupId group) {
+        groups.remove(group);
     }
 
     /** The number of requests that were refused for lack of memory. */
@@ -275,7 +208,7 @@ public final class GrpcServers {
                 memory.calls().get(),
                 memory.requests().held(),
                 memory.answers().held(),
-                reads.open());
+                groups.views());
     }
 
     /** The number of open connections of clients. */
@@ -305,8 +238,7 @@ public final class GrpcServers {
         health.enterTerminalState();
         clients.shutdown();
         peers.shutdown();
-        loop.execute(handingOn::stop);
-        loop.execute(pipelines::stop);
+        loop.execute(groups::stop);
     }
 
     /**

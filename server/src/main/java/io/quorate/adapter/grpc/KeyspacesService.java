@@ -16,8 +16,11 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Route;
+import io.quorate.core.engine.Members;
 import io.quorate.replica.Standing;
 import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
@@ -30,6 +33,7 @@ import io.quorate.v1.RequestContext;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /** Creates, describes, alters and deletes keyspaces. */
@@ -39,30 +43,65 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     private final Headers headers;
     private final Failures failures;
     private final KeyspaceNames names;
+    private final Homes homes;
 
-    KeyspacesService(Writes writes, Headers headers, Failures failures, KeyspaceNames names) {
+    KeyspacesService(
+            Writes writes, Headers headers, Failures failures, KeyspaceNames names, Homes homes) {
         this.writes = writes;
         this.headers = headers;
         this.failures = failures;
         this.names = names;
+        this.homes = homes;
     }
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         Answers.checked(
+                responses, () -> change(creation(request), request.getContext(), responses));
+    }
+
+    @Override
+    public void createInNewGroup(
+            CreateKeyspaceInNewGroupRequest request, StreamObserver<KeyspaceResponse> responses) {
+        createHome(
+                request.getKeyspace(),
+                members -> new Route.InGroup(homes.engine(request.getEngine()), members),
+                responses);
+    }
+
+    /**
+     * Reads first, because a member that has just started may not know the cluster's version yet.
+     */
+    private void createHome(
+            CreateKeyspaceRequest request,
+            Function<Members, Route> placing,
+            StreamObserver<KeyspaceResponse> responses) {
+        Runnable create =
+                () ->
+                        change(
+                                new Command.CreateHome(
+                                        creation(request), placing.apply(homes.ground())),
+                                request.getContext(),
+                                responses);
+        Answers.checked(
                 responses,
                 () -> {
-                    var limits = request.getLimits();
-                    var command =
-                            new Command.CreateKeyspace(
-                                    request.getName(),
-                                    replication(request),
-                                    new KeyspaceLimits(
-                                            limits.getKeysMax(),
-                                            limits.getBytesMax(),
-                                            limits.getValueBytesMax()));
-                    change(command, request.getContext(), responses);
+                    failures.requireFirstGroup();
+                    names.confirm(
+                            Keyspaces.DEFAULT_NAME,
+                            Asker.of(responses, failures),
+                            _ -> Answers.checked(responses, create));
                 });
+    }
+
+    private Command.CreateKeyspace creation(CreateKeyspaceRequest request) {
+        failures.requireFirstGroup();
+        var limits = request.getLimits();
+        return new Command.CreateKeyspace(
+                request.getName(),
+                replication(request),
+                new KeyspaceLimits(
+                        limits.getKeysMax(), limits.getBytesMax(), limits.getValueBytesMax()));
     }
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
@@ -101,7 +140,11 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         named(
                 request.getName(),
                 responses,
-                id -> change(new Command.DeleteKeyspace(id), request.getContext(), responses));
+                id ->
+                        change(
+                                new Command.DeleteKeyspace(id),
+                                request.getContext(),
+                                homes.onceFree(responses)));
     }
 
     private void named(String name, StreamObserver<KeyspaceResponse> responses, IntConsumer then) {
@@ -160,17 +203,18 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         Answers.checked(
                 responses,
                 () -> {
+                    failures.requireFirstGroup();
                     ReadLevel level = now(request.getContext());
                     names.read(
                             level::read,
                             Keyspaces.DEFAULT_NAME,
                             Asker.of(responses, failures),
-                            (state, standing, _) -> {
+                            (_, standing, _) -> {
                                 var response =
                                         ListKeyspacesResponse.newBuilder()
                                                 .setHeader(level.header(headers, standing));
-                                state.keyspaces().all().stream()
-                                        .map(KeyspacesService::onWire)
+                                homes.keyspaces().stream()
+                                        .map(this::onWire)
                                         .forEach(response::addKeyspaces);
                                 Answers.send(responses, response.build());
                             });
@@ -178,18 +222,19 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private ReadLevel now(RequestContext context) {
-        ReadLevel level = ReadLevel.of(context, headers.clusterId());
+        ReadLevel level = ReadLevel.of(context, headers);
         if (level instanceof ReadLevel.AtRevision) {
             throw Failures.invalid("keyspaces cannot be read at a past revision");
         }
         return level;
     }
 
-    private static io.quorate.v1.Keyspace onWire(Keyspace keyspace) {
+    private io.quorate.v1.Keyspace onWire(Keyspace keyspace) {
         KeyspaceLimits limits = keyspace.limits();
         return io.quorate.v1.Keyspace.newBuilder()
                 .setName(keyspace.name())
                 .setId(keyspace.id())
+                .setGroup(Headers.onWire(homes.groupOf(keyspace)))
                 .setCreatedRevision(keyspace.createdRevision())
                 .setReplication(
                         switch (keyspace.replication()) {

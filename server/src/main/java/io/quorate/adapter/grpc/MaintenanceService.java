@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -79,6 +80,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ByteRate rate;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Bytes, Kept> kept = new LinkedHashMap<>();
+    private Optional<Future<?>> forgetting = Optional.empty();
     private int taking;
     private boolean isServingLater;
 
@@ -107,7 +109,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** Releases unused snapshots, now and regularly. */
     void start() {
         long period = KEPT_NANOS / 4;
-        loop.scheduleAtFixedRate(this::forgetOld, period, period, TimeUnit.NANOSECONDS);
+        forgetting =
+                Optional.of(
+                        loop.scheduleAtFixedRate(
+                                this::forgetOld, period, period, TimeUnit.NANOSECONDS));
+    }
+
+    void stop() {
+        forgetting.ifPresent(timer -> timer.cancel(false));
     }
 
     private void forgetOld() {

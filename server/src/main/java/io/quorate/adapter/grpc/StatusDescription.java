@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
@@ -24,24 +25,26 @@ final class StatusDescription {
     private final Identity self;
     private final Headers headers;
     private final PeerDirectory directory;
-    private final StorageFigures storage;
+    private final ServedGroup group;
+    private final Holdings holdings;
 
-    StatusDescription(
-            Identity self, Headers headers, PeerDirectory directory, StorageFigures storage) {
-        this.self = self;
+    StatusDescription(GrpcPeers links, Headers headers, ServedGroup group, Holdings holdings) {
+        this.self = links.self();
         this.headers = headers;
-        this.directory = directory;
-        this.storage = storage;
+        this.directory = links.directory();
+        this.group = group;
+        this.holdings = holdings;
     }
 
     StatusResponse of(
             ReplicaStatus replica, KeyValueMachine state, io.quorate.replica.Standing standing) {
         EngineStatus engine = replica.engine();
+        StorageFigures storage = group.storage();
         var response =
                 StatusResponse.newBuilder()
                         .setHeader(headers.ofRead(standing, Arrival.Level.EVENTUAL))
                         .setVersion(self.version())
-                        .setEngine(self.engine())
+                        .setEngine(group.engine().word())
                         .setRole(role(engine.role()))
                         .setLeader(engine.leader().map(NodeId::name).orElse(""))
                         .setCommitIndex(engine.commitIndex())
@@ -50,7 +53,7 @@ final class StatusDescription {
                         .setFirstIndex(storage.journalFirstIndex())
                         .setJournalBytes(storage.journalBytes())
                         .setStoreBytes(storage.storeBytes())
-                        .setPhase(phase(engine.members().phase()))
+                        .setPhase(phase(engine.members()))
                         .setCompactedRevision(replica.history().compacted())
                         .setRemovedRevision(replica.history().removed())
                         .setJournalSyncUs(storage.journalSyncMicros())
@@ -90,7 +93,7 @@ final class StatusDescription {
         return description.build();
     }
 
-    private static Role role(EngineStatus.Role role) {
+    static Role role(EngineStatus.Role role) {
         return switch (role) {
             case LEADER -> Role.LEADER;
             case FOLLOWER -> Role.FOLLOWER;
@@ -109,9 +112,13 @@ final class StatusDescription {
         };
     }
 
-    private static MembershipPhase phase(Members.Phase phase) {
-        return switch (phase) {
-            case SETTLED -> MembershipPhase.MEMBERSHIP_SETTLED;
+    /** A change of the cluster's members is complete when it is so in all groups. */
+    private MembershipPhase phase(Members members) {
+        return switch (members.phase()) {
+            case SETTLED ->
+                    !group.id().isFirst() || holdings.haveFollowed(members)
+                            ? MembershipPhase.MEMBERSHIP_SETTLED
+                            : MembershipPhase.MEMBERSHIP_CATCHING_UP;
             case CATCHING_UP -> MembershipPhase.MEMBERSHIP_CATCHING_UP;
             case JOINT -> MembershipPhase.MEMBERSHIP_JOINT;
         };

@@ -1,16 +1,15 @@
 package io.quorate.adapter.loop;
 
 import io.netty.channel.EventLoop;
-import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
 import io.quorate.replica.Failure;
-import io.quorate.replica.Replica;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.node.Residents;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -19,38 +18,40 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Drives one replica on one event loop. Any thread may call {@link #post}. On the loop itself it
- * only adds to a queue. The mailbox holds client requests up to a limit, and the node's own
- * messages, which the engine's windows limit.
- *
- * <p>It is created before the replica, because the replica's ports need it to return their results.
+ * Drives a node's residents on one event loop. Any thread may post. On the loop itself that only
+ * adds to a queue. The mailboxes hold client requests up to a limit, and the node's own messages,
+ * which the engines' windows limit.
  */
-public final class NodeLoop implements Arrivals {
+public final class NodeLoop implements Mailboxes {
 
     /** How often a stop looks whether all requests are answered. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /**
+     * The longest time between two passes. The loop's timers stand still in a suspended machine.
+     */
+    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final EventLoop loop;
-    private final int requestsMax;
-    private final LongConsumer turnTook;
+    private final Residents residents;
     private final Consumer<Throwable> fatal;
     private final LongSupplier clock;
 
-    private final ArrayDeque<Arrival> mailbox = new ArrayDeque<>();
-    private Replica replica;
-    private int requestsInMailbox;
-    private boolean isTurnScheduled;
-    private boolean isStatusDue;
+    private LongConsumer afterPass = _ -> {};
+    private Optional<Future<?>> alarm = Optional.empty();
+    private long alarmNanos = Long.MAX_VALUE;
+
+    /** From the beginning, because the first pass is that of {@link #start}. */
+    private boolean isPassComing = true;
+
     private boolean isDead;
-    private Optional<Failure> obstacle = Optional.empty();
-    private volatile ReplicaStatus status;
     private volatile int mailboxDepth;
     private volatile long refused;
 
     /**
      * Creates a loop that uses the time since the machine was booted.
      *
-     * @param requestsMax how many client requests may wait in the mailbox or be in flight
+     * @param requestsMax how many client requests may wait in the mailboxes or be in flight
      * @param turnTook learns how long each turn took, in nanoseconds
      * @param fatal learns of everything that a turn throws; it must end the process
      */
@@ -69,88 +70,78 @@ public final class NodeLoop implements Arrivals {
             Consumer<Throwable> fatal,
             LongSupplier clock) {
         this.loop = loop;
-        this.requestsMax = requestsMax;
-        this.turnTook = turnTook;
+        this.residents = new Residents(requestsMax, clock, turnTook);
         this.fatal = fatal;
         this.clock = clock;
     }
 
-    /** Sets the replica to drive. Nothing may be posted before. */
-    public void drive(Replica driven) {
-        replica = driven;
-        status = driven.status();
-    }
-
-    /** Starts the ticks. */
-    public void start(long tickNanos) {
-        loop.scheduleAtFixedRate(this::tick, 0, tickNanos, TimeUnit.NANOSECONDS);
+    /** The residents. Only the loop may use them. */
+    public Residents residents() {
+        return residents;
     }
 
     /**
-     * Takes no more requests, waits until the accepted ones are answered, and stops the replica. A
-     * write that takes longer than the patience ends with an unknown outcome. Not on the loop.
+     * Starts the passes.
+     *
+     * @param afterEach gets the time after each pass
+     */
+    public void start(LongConsumer afterEach) {
+        run(
+                () -> {
+                    afterPass = afterEach;
+                    pass();
+                });
+    }
+
+    /**
+     * Takes no more requests, waits until the accepted ones are answered, and stops the residents.
+     * A write that takes longer than the patience ends with an unknown outcome. Not on the loop.
      */
     public void stop(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
-        loop.submit(() -> refuseAll(Optional.of(new Failure.ShuttingDown()))).syncUninterruptibly();
+        run(() -> residents.refuseAll(Optional.of(new Failure.ShuttingDown())));
         while (owesAnswers() && System.nanoTime() - end < 0) LockSupport.parkNanos(LOOK_NANOS);
-        post(new Arrival.Stop());
+        postAll(new Arrival.Stop());
     }
 
     private boolean owesAnswers() {
-        return loop.submit(replica::requestsInFlight).syncUninterruptibly().getNow() > 0;
-    }
-
-    /** Refuses every request from now on, or stops doing so. On the loop. */
-    public void refuseAll(Optional<Failure> why) {
-        obstacle = why;
-    }
-
-    /** Whether every request is refused. */
-    public boolean isRefusing() {
-        return obstacle.isPresent();
-    }
-
-    private void tick() {
-        if (obstacle.isPresent() && isIdle()) {
-            status = replica.status();
-            return;
-        }
-        isStatusDue = true;
-        add(new Arrival.Tick());
-    }
-
-    /** A node that does not lead and owes no answer needs no ticks. */
-    private boolean isIdle() {
-        return replica.requestsInFlight() == 0
-                && replica.status().engine().role() != EngineStatus.Role.LEADER;
+        return loop.submit(residents::requests).syncUninterruptibly().getNow() > 0;
     }
 
     @Override
-    public void post(Arrival arrival) {
+    public void post(GroupId group, Arrival arrival) {
         if (loop.inEventLoop()) {
-            add(arrival);
+            residents.post(group, arrival);
+            passSoon();
         } else {
-            postFromElsewhere(arrival);
+            run(() -> residents.post(group, arrival));
         }
     }
 
-    /** If the loop has ended, the node is stopping, and the arrival does not matter. */
-    private void postFromElsewhere(Arrival arrival) {
+    @Override
+    public void postAll(Arrival arrival) {
+        if (loop.inEventLoop()) {
+            residents.postAll(arrival);
+            passSoon();
+        } else {
+            run(() -> residents.postAll(arrival));
+        }
+    }
+
+    /** Runs a task between two passes. If the loop has ended, the task does not matter. */
+    public void run(Runnable task) {
         try {
-            loop.execute(() -> add(arrival));
+            loop.execute(
+                    () -> {
+                        guard(task);
+                        passSoon();
+                    });
         } catch (RejectedExecutionException ended) {
             if (!loop.isShuttingDown()) throw ended;
         }
     }
 
-    /** On the loop, this is a new status. Other threads see the one of the last tick. */
-    @Override
-    public ReplicaStatus status() {
-        return loop.inEventLoop() ? replica.status() : status;
-    }
-
-    /** The number of arrivals that the last turn found. */
+    /** The number of arrivals that the last pass found. */
     public int mailboxDepth() {
         return mailboxDepth;
     }
@@ -160,37 +151,41 @@ public final class NodeLoop implements Arrivals {
         return refused;
     }
 
-    private void add(Arrival arrival) {
-        if (arrival instanceof Arrival.Request request) {
-            if (obstacle.isPresent()) {
-                request.refuse(obstacle.get());
-                return;
-            }
-            if (replica.requestsInFlight() + requestsInMailbox >= requestsMax) {
-                replica.refuse(request);
-                refused = refused + 1;
-                return;
-            }
-            requestsInMailbox++;
-        }
-        mailbox.add(arrival);
-        if (isTurnScheduled) return;
-        isTurnScheduled = true;
-        loop.execute(this::turn);
+    private void passSoon() {
+        if (isPassComing || loop.isShuttingDown()) return;
+        isPassComing = true;
+        loop.execute(() -> guard(this::pass));
     }
 
-    /** Runs a turn. Everything that it throws is logged and ends the process. */
-    private void turn() {
+    private void pass() {
+        isPassComing = true;
+        mailboxDepth = residents.pass();
+        refused = residents.refused();
+        long now = clock.getAsLong();
+        afterPass.accept(now);
+        isPassComing = false;
+        wakeAt(Math.clamp(residents.wakeNanos(), now, now + REST_NANOS_MAX), now);
+    }
+
+    /** Even a pass that is due at once takes a timer, so that the loop serves its sockets first. */
+    private void wakeAt(long nanos, long now) {
+        if (nanos >= alarmNanos || loop.isShuttingDown()) return;
+        alarm.ifPresent(later -> later.cancel(false));
+        alarmNanos = nanos;
+        alarm = Optional.of(loop.schedule(this::wake, nanos - now, TimeUnit.NANOSECONDS));
+    }
+
+    private void wake() {
+        alarm = Optional.empty();
+        alarmNanos = Long.MAX_VALUE;
+        passSoon();
+    }
+
+    /** Everything that a task throws is logged and ends the process. */
+    private void guard(Runnable task) {
         if (isDead) return;
-        isTurnScheduled = false;
-        requestsInMailbox = 0;
-        mailboxDepth = mailbox.size();
         try {
-            long begun = clock.getAsLong();
-            replica.turn(begun, mailbox);
-            if (isStatusDue) status = replica.status();
-            isStatusDue = false;
-            turnTook.accept(clock.getAsLong() - begun);
+            task.run();
         } catch (Throwable broken) {
             isDead = true;
             fatal.accept(broken);

@@ -1,8 +1,9 @@
 package io.quorate.core.state;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Home;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -13,7 +14,21 @@ import io.quorate.core.store.StoreBatch;
  */
 public final class Founding {
 
+    /** The row with the number that the group adds to the ids of its leases and clients. */
+    private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
+
+    /** Each group draws ids from a range of its own, so an id of another group is unknown to it. */
+    private static final long IDS_A_GROUP = 1L << 48;
+
+    /** So many ranges fit well below 2^62, beside that of group 1. */
+    private static final int RANGES = 16_000;
+
     private Founding() {}
+
+    /** What the state's group adds to an entry's index to make an id; 0 in group 1. */
+    static long idBase(Store store) {
+        return store.get(Family.META, ID_BASE_KEY).map(Rows::index).orElse(0L);
+    }
 
     /**
      * Writes the first rows, unless the store has a state already.
@@ -21,11 +36,13 @@ public final class Founding {
      * @param epoch that of group 1
      * @return false if the store cannot take them now
      */
-    public static boolean found(Store store, Keyspace keyspace, long epoch) {
+    public static boolean found(Store store, Home home, long epoch) {
         if (store.get(Family.META, Digested.KEY).isPresent()) return true;
         StoreBatch batch = store.batch();
         var digest = new LiveDigest(store);
-        digest.put(batch, KeyspaceRows.key(keyspace.id()), keyspace.encode());
+        digest.put(batch, KeyspaceRows.key(home.keyspace().id()), home.keyspace().encode());
+        long range = 1L + home.group().value() % RANGES;
+        digest.put(batch, ID_BASE_KEY, Rows.index(range * IDS_A_GROUP));
         digest.put(batch, Rows.EPOCH_KEY, Rows.epoch(epoch));
         var version = new AgreedVersion(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));

@@ -49,6 +49,7 @@ public final class KeyValueMachine {
     private final KeptEvents events = new KeptEvents();
     private LogId applied;
     private long epoch;
+    private long idBase;
     private Pending pending;
     private ClientTable clients;
     private LeaseTable leases;
@@ -91,6 +92,7 @@ public final class KeyValueMachine {
         this.jumps = RevisionJumps.of(store);
         events.clear();
         this.epoch = meta(Rows.EPOCH_KEY).map(Rows::epoch).orElse(0L);
+        this.idBase = Founding.idBase(store);
         this.digest = new LiveDigest(store);
         this.time = new AgreedTime(store, digest);
         this.members = new AgreedMembers(store, digest);
@@ -294,10 +296,11 @@ public final class KeyValueMachine {
         return switch (command) {
             case Command.Write write -> execution.execute(write, index, time.now(), rules, batch);
             case Command.Once once -> once(once, index, rules);
-            case Command.RegisterClient register -> clients.register(register, index, time.now());
+            case Command.RegisterClient register ->
+                    clients.register(register, idBase + index, time.now());
             case Command.KeepClient keep -> clients.keep(keep.client(), time.now());
             case Command.ForgetClient forget -> clients.forget(forget.client());
-            case Command.GrantLease grant -> leases.grant(grant, index, time.now(), rules);
+            case Command.GrantLease grant -> leases.grant(grant, idBase + index, time.now(), rules);
             case Command.KeepLease keep -> leases.keep(keep.lease(), time.now());
             case Command.LookAtLease look -> leases.look(look.lease(), time.now());
             case Command.RevokeLease revoke ->

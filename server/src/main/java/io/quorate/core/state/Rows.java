@@ -41,6 +41,7 @@ import io.quorate.core.store.Varints;
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@link
  *       KeyspaceRows})
  *   <li>{@code 'g'}: the directory, once a keyspace has got a home ({@link DirectoryTable})
+ *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@link Founding})
  *   <li>{@code 'd'}: the digest ({@link Digested})
  *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
  *   <li>{@code 'f'}: the format of this layout

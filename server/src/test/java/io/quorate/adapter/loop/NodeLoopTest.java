@@ -150,21 +150,28 @@ class NodeLoopTest {
         var error = new OutOfMemoryError("as it were");
         BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
         var node = new NodeLoop(loop, 10, _ -> {}, fatal::add);
-        node.drive(replica(new Broken(error), node));
-        node.post(new Arrival.Tick());
+        drive(new Broken(error), node);
+        node.post(GroupId.FIRST, new Arrival.Tick());
         assertSame(error, fatal.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
 
-        for (int i = 0; i < 10; i++) node.post(new Arrival.Tick());
+        for (int i = 0; i < 10; i++) node.post(GroupId.FIRST, new Arrival.Tick());
         loop.submit(() -> {}).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         loop.submit(() -> {}).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         assertEquals(1, steps.get());
         assertEquals(0, fatal.size());
     }
 
+    private static Replica drive(Engine engine, NodeLoop node) throws IOException {
+        Replica replica = replica(engine, node);
+        node.run(() -> node.residents().moveIn(GroupId.FIRST, replica));
+        node.start(_ -> {});
+        return replica;
+    }
+
     private static Replica replica(Engine engine, NodeLoop node) throws IOException {
         var states = new MemoryStates(1);
         StateShelf shelf = StateShelf.open(states, states);
-        var work = new StateWork(shelf, new ShelfSteps(), node::post);
+        var work = new StateWork(shelf, new ShelfSteps(), node::postAll);
         var unreached = new Unreached();
         var state = new KeyValueMachine(shelf.live());
         var watches = new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
@@ -183,7 +190,7 @@ class NodeLoopTest {
         BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
         var node = new NodeLoop(loop, 10, _ -> {}, fatal::add);
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        node.post(new Arrival.Stop());
+        node.post(GroupId.FIRST, new Arrival.Stop());
         assertEquals(0, fatal.size());
     }
 
@@ -200,7 +207,7 @@ class NodeLoopTest {
             loop.submit(
                             () -> {
                                 for (int i = 0; i < count; i++) {
-                                    node.post(new Arrival.Read(level, this));
+                                    node.post(GroupId.FIRST, new Arrival.Read(level, this));
                                 }
                             })
                     .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -220,7 +227,7 @@ class NodeLoopTest {
 
     private NodeLoop idleNode() throws IOException {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken));
-        node.drive(replica(new Counting(), node));
+        drive(new Counting(), node);
         return node;
     }
 
@@ -234,14 +241,13 @@ class NodeLoopTest {
             assertEquals(turn, reads.failures.size());
             assertInstanceOf(Failure.Overloaded.class, reads.failures.getLast());
             assertEquals(turn, node.refused());
-            assertEquals(REQUESTS_MAX, node.mailboxDepth());
         }
     }
 
     @Test
     void requestsOfEarlierTurnsCountUntilTheyAreAnswered() throws Exception {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
-        node.drive(replica(new Counting(), node));
+        drive(new Counting(), node);
         var reads = new Reads();
         reads.post(REQUESTS_MAX - 1, Arrival.Level.LINEARIZABLE, node);
         reads.post(3, node);
@@ -254,11 +260,12 @@ class NodeLoopTest {
         NodeLoop node = idleNode();
         var reads = new Reads();
         var lost = new Failure.DiskLost(new NodeId("n2"));
-        loop.submit(() -> node.refuseAll(Optional.of(lost)))
+        loop.submit(() -> node.residents().refuseAll(Optional.of(lost)))
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         reads.post(1, node);
         assertEquals(List.of(lost), reads.failures);
-        loop.submit(() -> node.refuseAll(Optional.empty())).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        loop.submit(() -> node.residents().refuseAll(Optional.empty()))
+                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         reads.post(1, node);
         assertEquals(1, reads.served.get());
     }
@@ -266,7 +273,7 @@ class NodeLoopTest {
     @Test
     void aStopRefusesNewRequestsAndWaitsForAcceptedOnes() throws Exception {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
-        node.drive(replica(new Counting(), node));
+        drive(new Counting(), node);
         var accepted = new Reads();
         accepted.post(1, Arrival.Level.LINEARIZABLE, node);
         var stopped = CompletableFuture.runAsync(() -> node.stop(Duration.ofHours(1)));
@@ -275,17 +282,16 @@ class NodeLoopTest {
         assertEquals(List.of(new Failure.ShuttingDown()), later.failures);
         assertEquals(List.of(), accepted.failures);
 
-        node.post(new Arrival.Stop()); // This engine ends the read in no other way.
+        node.post(GroupId.FIRST, new Arrival.Stop()); // This engine ends the read in no other way.
         stopped.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Probes and metrics ask from threads of their own. */
     @Test
-    void otherThreadsSeeTheStatusOfTheLastTick() throws Exception {
-        NodeLoop node = idleNode();
-        assertEquals(0, node.status().engine().round());
-        node.start(TimeUnit.MILLISECONDS.toNanos(1));
+    void ticksComeUnaskedAndOtherThreadsSeeTheirEffect() throws Exception {
+        var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken));
+        var status = new Glimpse<>(loop, drive(new Counting(), node)::status);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS / 2);
-        while (node.status().engine().round() < 2) assertTrue(System.nanoTime() < deadline);
+        while (status.get().engine().round() < 6) assertTrue(System.nanoTime() < deadline);
     }
 }

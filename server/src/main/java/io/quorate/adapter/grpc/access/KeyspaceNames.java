@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.access;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.call.Asker;
 import io.quorate.adapter.grpc.call.Failures;
@@ -7,6 +8,7 @@ import io.quorate.adapter.grpc.call.KeyspaceFailures;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
@@ -19,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Finds keyspaces by name in the state that this node has applied. If the node does not know a
@@ -44,18 +47,30 @@ public final class KeyspaceNames {
     private final Consumer<Arrival> arrivals;
     private final Failures failures;
     private final Function<String, Optional<Keyspace>> applied;
+    private final Supplier<Directory> directory;
 
-    /**
-     * @param arrivals takes the requests to the replica
-     * @param applied finds a keyspace in the applied state
-     */
+    /** For a group that knows no keyspaces but its own. */
     public KeyspaceNames(
             Consumer<Arrival> arrivals,
             Failures failures,
             Function<String, Optional<Keyspace>> applied) {
+        this(arrivals, failures, applied, () -> Directory.EMPTY);
+    }
+
+    /**
+     * @param arrivals takes the requests to the replica
+     * @param applied finds a keyspace whose keys are in the applied state
+     * @param directory knows where other keyspaces live
+     */
+    public KeyspaceNames(
+            Consumer<Arrival> arrivals,
+            Failures failures,
+            Function<String, Optional<Keyspace>> applied,
+            Supplier<Directory> directory) {
         this.arrivals = arrivals;
         this.failures = failures;
         this.applied = applied;
+        this.directory = directory;
     }
 
     private static boolean isDefault(String name) {
@@ -64,16 +79,34 @@ public final class KeyspaceNames {
 
     /** The live keyspace with this name in the applied state. */
     public Optional<Integer> find(String name) {
-        if (isDefault(name)) return Optional.of(Keyspaces.DEFAULT);
-        return applied.apply(name).map(Keyspace::id);
+        if (!isDefault(name)) return applied.apply(name).map(Keyspace::id);
+        return failures.group().isFirst() ? Optional.of(Keyspaces.DEFAULT) : Optional.empty();
     }
 
     /**
      * The keyspace of a fence. If there is none with this name, a number with which no lock is
-     * held.
+     * held. Throws the call's status if it is not in this group.
      */
     public int ofFence(String name) {
-        return find(name).orElse(NONE);
+        Optional<Integer> here = find(name);
+        if (here.isPresent()) return here.get();
+        if (failures.group().isFirst() && route(name).isEmpty()) return NONE;
+        throw KeyspaceFailures.fenceElsewhere();
+    }
+
+    private Optional<StatusRuntimeException> route(String name) {
+        return directory.get().named(name).map(KeyspaceFailures::elsewhere);
+    }
+
+    private StatusRuntimeException notHere(String name) {
+        return route(name).orElseGet(() -> KeyspaceFailures.noSuch(name));
+    }
+
+    /**
+     * While group 1 cannot confirm a route, clients get the last known one, so other groups go on.
+     */
+    private Consumer<Failure> routeOrFail(String name, Asker asker) {
+        return why -> route(name).ifPresentOrElse(asker::refused, () -> asker.failed(why));
     }
 
     /** Whether this node knows the keyspaces of a write and of its fence. */
@@ -140,7 +173,7 @@ public final class KeyspaceNames {
         arrivals.accept(
                 request.apply(
                         answer(
-                                asker,
+                                routeOrFail(name, asker),
                                 (state, standing) ->
                                         find(name)
                                                 .ifPresentOrElse(
@@ -163,7 +196,7 @@ public final class KeyspaceNames {
                             name,
                             asker,
                             _ -> read(request, name, asker, then, Attempt.ONCE_CONFIRMED));
-            case ONCE_CONFIRMED -> asker.refused(KeyspaceFailures.noSuch(name));
+            case ONCE_CONFIRMED -> asker.refused(notHere(name));
         }
     }
 
@@ -174,25 +207,22 @@ public final class KeyspaceNames {
                     if (state.keyspaces().isLive(keyspace)) then.serve(state, standing, keyspace);
                     else asker.refused(KeyspaceFailures.deleted());
                 };
-        arrivals.accept(level.read(answer(asker, ifLive)));
+        arrivals.accept(level.read(answer(asker::failed, ifLive)));
     }
 
     /** Finds a keyspace in a state that is as current as the cluster's. */
     public void confirm(String name, Asker asker, IntConsumer then) {
-        linearizable(
-                asker,
+        BiConsumer<KeyValueMachine, Standing> look =
                 (_, _) ->
                         find(name)
-                                .ifPresentOrElse(
-                                        then::accept,
-                                        () -> asker.refused(KeyspaceFailures.noSuch(name))));
+                                .ifPresentOrElse(then::accept, () -> asker.refused(notHere(name)));
+        arrivals.accept(
+                new Arrival.Read(
+                        Arrival.Level.LINEARIZABLE, answer(routeOrFail(name, asker), look)));
     }
 
-    private void linearizable(Asker asker, BiConsumer<KeyValueMachine, Standing> then) {
-        arrivals.accept(new Arrival.Read(Arrival.Level.LINEARIZABLE, answer(asker, then)));
-    }
-
-    private static ReadAnswer answer(Asker asker, BiConsumer<KeyValueMachine, Standing> then) {
+    private static ReadAnswer answer(
+            Consumer<Failure> otherwise, BiConsumer<KeyValueMachine, Standing> then) {
         return new ReadAnswer() {
             @Override
             public void serve(KeyValueMachine state, Standing standing) {
@@ -201,7 +231,7 @@ public final class KeyspaceNames {
 
             @Override
             public void failed(Failure failure) {
-                asker.failed(failure);
+                otherwise.accept(failure);
             }
         };
     }

@@ -31,13 +31,13 @@ public sealed interface ReadLevel {
     ResponseHeader header(Headers headers, Standing standing);
 
     /** The level that a request asks for. Throws the call's status if its options are invalid. */
-    static ReadLevel of(RequestContext context, long clusterId) {
+    static ReadLevel of(RequestContext context, Headers headers) {
         checkGoTogether(context);
         return switch (context.getLevel()) {
             case CONSISTENCY_LEVEL_UNSPECIFIED, LINEARIZABLE -> LINEARIZABLE;
             case EVENTUAL -> EVENTUAL;
             case AT_REVISION -> AtRevision.of(context);
-            case SESSION -> Session.of(context, clusterId);
+            case SESSION -> Session.of(context, headers);
             case BOUNDED -> Bounded.of(context);
             case UNRECOGNIZED ->
                     throw Failures.invalid("unknown consistency level " + context.getLevelValue());
@@ -105,7 +105,7 @@ public sealed interface ReadLevel {
     record Session(Token token, List<SessionGuarantee> guarantees, long waitNanosMax)
             implements ReadLevel {
 
-        private static Session of(RequestContext context, long clusterId) {
+        private static Session of(RequestContext context, Headers headers) {
             List<SessionGuarantee> guarantees = context.getGuaranteesList();
             if (guarantees.contains(SessionGuarantee.UNRECOGNIZED)
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
@@ -115,7 +115,7 @@ public sealed interface ReadLevel {
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             return new Session(
-                    Token.read(context.getSessionToken(), clusterId),
+                    headers.token(context),
                     guarantees,
                     isLimited ? TimeUnit.MILLISECONDS.toNanos(waitMs) : Long.MAX_VALUE);
         }

@@ -47,8 +47,8 @@ public final class ViewReads {
         this.answers = answers;
     }
 
-    public long clusterId() {
-        return headers.clusterId();
+    public Headers headers() {
+        return headers;
     }
 
     public Executor pool() {

@@ -12,6 +12,7 @@ import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Limits;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Refusal;
 import io.quorate.replica.Failure;
@@ -35,9 +36,28 @@ public final class Failures {
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
     private final PeerDirectory directory;
+    private final GroupId group;
+    private final String ofGroup;
 
+    /** For group 1, and for the node as a whole. */
     public Failures(PeerDirectory directory) {
+        this(directory, GroupId.FIRST);
+    }
+
+    public Failures(PeerDirectory directory, GroupId group) {
         this.directory = directory;
+        this.group = group;
+        this.ofGroup = group.isFirst() ? "" : " of group " + group.value();
+    }
+
+    /** Throws the call's status unless the call is for group 1. */
+    public void requireFirstGroup() {
+        if (!group.isFirst()) throw unsupported("only group 1 takes this request; not done");
+    }
+
+    /** The group whose failures these are. */
+    public GroupId group() {
+        return group;
     }
 
     public StatusRuntimeException of(Failure failure) {
@@ -64,8 +84,10 @@ public final class Failures {
             case Failure.NotConfirmed _ ->
                     status(
                             Code.UNAVAILABLE,
-                            "no majority confirmed in time that the answer would be current; not"
-                                    + " done",
+                            "no majority"
+                                    + ofGroup
+                                    + " confirmed in time that the answer would be current;"
+                                    + " not done",
                             notDone(ErrorReason.NOT_CONFIRMED));
             case Failure.FutureRevision future ->
                     futureRevision(future.revision(), future.newest());
@@ -150,7 +172,9 @@ public final class Failures {
             case Failure.OutcomeUnknown unknown ->
                     status(
                             Code.UNAVAILABLE,
-                            "outcome unknown: " + unknown.why(),
+                            "outcome unknown: "
+                                    + unknown.why()
+                                    + (group.isFirst() ? "" : ", in group " + group.value()),
                             ErrorDetail.newBuilder()
                                     .setReason(ErrorReason.OUTCOME_UNKNOWN)
                                     .setOutcome(OperationOutcome.UNKNOWN));
@@ -216,7 +240,7 @@ public final class Failures {
         return status(Code.INVALID_ARGUMENT, why, notDone(ErrorReason.INVALID));
     }
 
-    static StatusRuntimeException unsupported(String what) {
+    public static StatusRuntimeException unsupported(String what) {
         return status(Code.UNIMPLEMENTED, what, notDone(ErrorReason.UNSUPPORTED));
     }
 
@@ -233,13 +257,13 @@ public final class Failures {
         if (leader.isEmpty()) {
             return status(
                     Code.UNAVAILABLE,
-                    "this member knows no leader; not done",
+                    "this member knows no leader" + ofGroup + "; not done",
                     notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
         }
         NodeId node = leader.get();
         return status(
                 Code.FAILED_PRECONDITION,
-                "this member is not the leader, " + node + " is; not done",
+                "this member is not the leader" + ofGroup + ", " + node + " is; not done",
                 notDone(ErrorReason.NOT_LEADER).setLeader(hint(node)));
     }
 
@@ -248,6 +272,7 @@ public final class Failures {
                 .setNode(node.name())
                 .setClientAddress(directory.clientAddress(node).orElse(""))
                 .setClusterId(directory.clusterId())
+                .setGroup(Headers.onWire(group))
                 .build();
     }
 

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.call;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Standing;
@@ -22,10 +23,27 @@ public final class Headers {
 
     private final long clusterId;
     private final String node;
+    private final GroupId group;
 
+    /** For group 1. */
     public Headers(Identity self) {
+        this(self, GroupId.FIRST);
+    }
+
+    public Headers(Identity self, GroupId group) {
+        this.group = group;
         this.clusterId = self.clusterId();
         this.node = self.node().name();
+    }
+
+    /** Answers of group 1 leave its number out. */
+    public static int onWire(GroupId group) {
+        return group.isFirst() ? 0 : group.value();
+    }
+
+    /** Reads a session's token for this group. Throws the call's status if it is invalid. */
+    public Token token(RequestContext context) {
+        return Token.read(context.getSessionToken(), clusterId, group);
     }
 
     /** The cluster's id in all headers. */
@@ -73,7 +91,7 @@ public final class Headers {
         if (context.getSessionToken().isEmpty() && context.getLevel() != ConsistencyLevel.SESSION) {
             return Optional.empty();
         }
-        return Optional.of(Token.read(context.getSessionToken(), clusterId));
+        return Optional.of(token(context));
     }
 
     /** For a write that made a revision. */
@@ -125,6 +143,7 @@ public final class Headers {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
                 .setNode(node)
+                .setGroup(onWire(group))
                 .setTerm(standing.term())
                 .setEpoch(standing.epoch())
                 .setRevision(revision);

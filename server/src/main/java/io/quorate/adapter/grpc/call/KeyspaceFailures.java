@@ -4,7 +4,9 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Objection;
+import io.quorate.core.directory.Home;
 import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyspaceRoute;
 
 /** Translates failures that concern keyspaces to gRPC statuses. */
 public final class KeyspaceFailures {
@@ -65,6 +67,28 @@ public final class KeyspaceFailures {
 
     private static String counted(long number, String noun) {
         return number == 1 ? "1 " + noun : number + " " + noun + "s";
+    }
+
+    /** Why group 1 refuses a request for a keyspace that lives elsewhere. */
+    public static StatusRuntimeException elsewhere(Home home) {
+        String name = home.keyspace().name();
+        int group = home.group().value();
+        return Failures.status(
+                Code.UNIMPLEMENTED,
+                "keyspace '"
+                        + name
+                        + "' lives in group "
+                        + group
+                        + ": use a client that knows groups; not done",
+                Failures.notDone(ErrorReason.UNSUPPORTED)
+                        .setRoute(KeyspaceRoute.newBuilder().setKeyspace(name).setGroup(group)));
+    }
+
+    /** Why a write fails whose fence is a lock of another group. */
+    public static StatusRuntimeException fenceElsewhere() {
+        return Failures.unsupported(
+                "the lock of the fence is not in the group of the write: take the lock in the"
+                        + " keyspace that it guards; not done");
     }
 
     /** Why a watch ended. */

@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
 
 /**
  * The token of a session, as a request brought it and as the answer returns it. The parts about
- * quorum keyspaces, and those that only later releases know, are returned unchanged.
+ * other groups and quorum keyspaces, and those that only later releases know, are returned
+ * unchanged.
  */
 public final class Token {
 
@@ -27,35 +28,38 @@ public final class Token {
     static final int VECTORS_MAX = 16;
 
     private final SessionFloors floors;
+    private final GroupId asked;
     private final GroupFloor group;
 
-    private Token(SessionFloors floors) {
+    private Token(SessionFloors floors, GroupId asked) {
+        this.asked = asked;
         this.floors = floors;
         this.group =
                 floors.getGroupsList().stream()
-                        .filter(Token::isOfThisGroup)
+                        .filter(this::isOfThisGroup)
                         .findFirst()
                         .orElse(GroupFloor.getDefaultInstance());
     }
 
-    private static boolean isOfThisGroup(GroupFloor floor) {
-        return floor.getGroup() == GroupId.FIRST.value();
+    private boolean isOfThisGroup(GroupFloor floor) {
+        return floor.getGroup() == asked.value();
     }
 
     /**
      * Reads a token. An empty one begins a new session.
      *
      * @param clusterId the cluster to which the token must belong
+     * @param asked the group whose floors count
      */
-    public static Token read(ByteString bytes, long clusterId) {
+    public static Token read(ByteString bytes, long clusterId, GroupId asked) {
         if (bytes.isEmpty()) {
-            return new Token(SessionFloors.newBuilder().setClusterId(clusterId).build());
+            return new Token(SessionFloors.newBuilder().setClusterId(clusterId).build(), asked);
         }
         SessionFloors floors = floors(bytes);
         if (floors.getClusterId() != clusterId) {
             throw Failures.foreignToken(floors.getClusterId(), clusterId);
         }
-        return new Token(floors);
+        return new Token(floors, asked);
     }
 
     private static SessionFloors floors(ByteString bytes) {
@@ -132,10 +136,7 @@ public final class Token {
         if (now.epoch() < floors.getEpoch()) return sealed(floors);
         var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
         next.addGroups(
-                GroupFloor.newBuilder()
-                        .setGroup(GroupId.FIRST.value())
-                        .setRead(read)
-                        .setWrite(write));
+                GroupFloor.newBuilder().setGroup(asked.value()).setRead(read).setWrite(write));
         for (GroupFloor other : floors.getGroupsList()) {
             if (!isOfThisGroup(other)) next.addGroups(other);
         }

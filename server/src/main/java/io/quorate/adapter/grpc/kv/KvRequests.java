@@ -147,7 +147,7 @@ final class KvRequests {
     }
 
     Get get(GetRequest request) {
-        ReadLevel level = ReadLevel.of(request.getContext(), headers.clusterId());
+        ReadLevel level = ReadLevel.of(request.getContext(), headers);
         Bytes key = Requests.bytes(request.getKey());
         Requests.check(Limits.whyInvalidKey(key));
         return new Get(request, key, level);

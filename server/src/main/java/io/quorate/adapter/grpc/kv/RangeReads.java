@@ -37,7 +37,7 @@ public final class RangeReads {
 
     /** Begins a range. Throws the call's status if the request cannot be served. */
     void begin(RangeRequest request, ServerCallStreamObserver<RangeResponse> call) {
-        ReadLevel level = ReadLevel.of(request.getContext(), reads.clusterId());
+        ReadLevel level = ReadLevel.of(request.getContext(), reads.headers());
         Bytes start = Requests.bytes(request.getStart());
         Bytes end = Requests.bytes(request.getEnd());
         Requests.check(Limits.whyInvalidBound(start));

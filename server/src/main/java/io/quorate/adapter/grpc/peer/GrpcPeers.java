@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
@@ -57,6 +58,7 @@ public final class GrpcPeers implements Outbox {
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
+    private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
     private final Moves moves;
     private Members members = Members.NONE;
     private boolean isOpen;
@@ -90,7 +92,8 @@ public final class GrpcPeers implements Outbox {
         this.moves = new Moves(arrivals);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
-        this.handshake = new Handshake(self, this::status, clusterVersion, known);
+        this.handshake =
+                new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
     }
 
     private EngineStatus status() {
@@ -130,8 +133,51 @@ public final class GrpcPeers implements Outbox {
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());
         }
+        sayFarewell();
+    }
+
+    /**
+     * Keeps the links to a group's members. It needs the vote of a removed node until it has
+     * removed it too.
+     */
+    private void connect(GroupId group, Members now) {
+        if (now.isEmpty()) otherGroups.remove(group);
+        else otherGroups.put(group, now);
+        for (Member member : now.members()) {
+            if (!member.id().equals(self.node())) linkTo(member.id(), member.address());
+        }
+        sayFarewell();
+    }
+
+    private boolean isInOtherGroup(NodeId node) {
+        return otherGroups.values().stream().anyMatch(group -> group.find(node).isPresent());
+    }
+
+    /**
+     * The outbox of one group. Its messages leave with those of all groups, at {@link #flush}. A
+     * group that ends connects to no members.
+     */
+    public Outbox of(GroupId group) {
+        return new Outbox() {
+            @Override
+            public void send(GroupId of, NodeId to, PeerMessage message) {
+                GrpcPeers.this.send(of, to, message);
+            }
+
+            @Override
+            public void connect(Members now) {
+                if (group.isFirst()) GrpcPeers.this.connect(now);
+                else GrpcPeers.this.connect(group, now);
+            }
+
+            @Override
+            public void flush() {}
+        };
+    }
+
+    private void sayFarewell() {
         for (NodeId stranger : List.copyOf(links.keySet())) {
-            if (now.find(stranger).isPresent()) continue;
+            if (members.find(stranger).isPresent() || isInOtherGroup(stranger)) continue;
             loop.schedule(() -> letGo(stranger), FAREWELL_SECONDS, TimeUnit.SECONDS);
         }
     }
@@ -145,7 +191,7 @@ public final class GrpcPeers implements Outbox {
     private void letGo(NodeId stranger) {
         PeerLink link = links.get(stranger);
         if (link == null || members.find(stranger).isPresent()) return;
-        if (members.isEmpty()) return;
+        if (members.isEmpty() || isInOtherGroup(stranger)) return;
         link.close();
         links.remove(stranger);
     }
@@ -229,10 +275,10 @@ public final class GrpcPeers implements Outbox {
                         && links.get(member).foundAt().equals(Optional.of(there));
     }
 
-    /** The member that leads, if this node takes part, knows the leader, and does not lead. */
-    public Optional<Member> otherLeader() {
+    /** The leader of a group, if this node takes part, knows the leader, and does not lead. */
+    public Optional<Member> otherLeader(Bearings now) {
         if (!belonging.takesPart()) return Optional.empty();
-        EngineStatus now = status();
+
         return now.leader()
                 .filter(leader -> !leader.equals(self.node()))
                 .flatMap(leader -> now.members().find(leader))

@@ -10,6 +10,7 @@ import io.quorate.replica.Recognition;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Introduces this node to its peers, and decides which peers it accepts. */
@@ -32,16 +33,20 @@ final class Handshake {
     private final Supplier<EngineStatus> status;
     private final IntSupplier clusterVersion;
     private final Recognition.Memory known;
+    private final Predicate<NodeId> isStillNeeded;
 
     /**
      * @param status what this node's engine knows of the members
      * @param clusterVersion the version that every member has to support
+     * @param isStillNeeded whether another group than the first still has a node as a member
      */
     Handshake(
             Identity self,
             Supplier<EngineStatus> status,
             IntSupplier clusterVersion,
-            Recognition.Memory known) {
+            Recognition.Memory known,
+            Predicate<NodeId> isStillNeeded) {
+        this.isStillNeeded = isStillNeeded;
         this.self = self;
         this.status = status;
         this.clusterVersion = clusterVersion;
@@ -117,7 +122,7 @@ final class Handshake {
         if (!NodeId.isValid(hello.getFrom())) return Optional.of("this id is invalid");
         NodeId from = new NodeId(hello.getFrom());
         if (from.equals(self.node())) return Optional.of("two nodes have the id '" + from + "'");
-        if (isRemoved(from)) {
+        if (isRemoved(from) && !isStillNeeded.test(from)) {
             return Optional.of("'" + from + "' " + WAS_REMOVED);
         }
         long incarnation = hello.getIncarnation();

@@ -5,13 +5,14 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
 import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
+import io.quorate.replica.node.Mailboxes;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,16 +41,16 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private final Handshake handshake;
     private final PeerCodec codec;
     private final PeerDirectory directory;
-    private final Arrivals arrivals;
+    private final Mailboxes mailboxes;
     private final Map<NodeId, Inbound> open = new TreeMap<>();
     private final Set<Integer> told = new TreeSet<>();
 
-    public PeerService(GrpcPeers peers, Arrivals arrivals) {
+    public PeerService(GrpcPeers peers, Mailboxes mailboxes) {
         this.peers = peers;
         this.handshake = peers.handshake();
         this.codec = peers.codec();
         this.directory = peers.directory();
-        this.arrivals = arrivals;
+        this.mailboxes = mailboxes;
     }
 
     @Override
@@ -99,7 +100,10 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             if (!peers.belonging().takesPart()) return;
             try {
                 for (PeerMessage message : frame.getMessagesList()) {
-                    arrivals.post(new Arrival.FromPeer(peer, codec.decode(message)));
+                    if (message.getGroup() <= 0) throw new MalformedMessage("it names no group");
+                    mailboxes.post(
+                            new GroupId(message.getGroup()),
+                            new Arrival.FromPeer(peer, codec.decode(message)));
                 }
             } catch (MalformedMessage malformed) {
                 LOG.warn("malformed message from {}: {}", peer, malformed.getMessage());
@@ -138,7 +142,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             } else {
                 peers.moved(peer, hello.getMovedFrom(), hello.getPeerAddress());
             }
-            arrivals.post(new Arrival.Met(peer, hello.getIncarnation(), clusterVersion));
+            mailboxes.postAll(new Arrival.Met(peer, hello.getIncarnation(), clusterVersion));
             Inbound before = open.put(peer, this);
             if (before != null) before.replace();
             responses.onNext(handshake.welcome());
@@ -160,7 +164,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             if (isOver) return;
             isOver = true;
             if (from.isPresent() && open.remove(from.get(), this)) {
-                arrivals.post(new Arrival.PeerClosed(from.get()));
+                mailboxes.postAll(new Arrival.PeerClosed(from.get()));
             }
         }
 

@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.core.engine.Member;
 import io.quorate.replica.Failure;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ClusterGrpc;
@@ -25,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +44,7 @@ public final class HandingOn implements ServerInterceptor {
                             KvGrpc.getTxnMethod(),
                             KvGrpc.getPipelineMethod(),
                             KeyspacesGrpc.getCreateMethod(),
+                            KeyspacesGrpc.getCreateInNewGroupMethod(),
                             KeyspacesGrpc.getAlterMethod(),
                             KeyspacesGrpc.getDeleteMethod(),
                             LeasesGrpc.getGrantMethod(),
@@ -69,14 +72,24 @@ public final class HandingOn implements ServerInterceptor {
 
     private final EventLoop loop;
     private final LeaderLine line;
+    private final Supplier<Optional<Member>> otherLeader;
     private final Failures failures;
     private final long clusterId;
     private final Set<Relay<?, ?>> streams = new LinkedHashSet<>();
     private boolean isStopping;
 
-    public HandingOn(EventLoop loop, LeaderLine line, Failures failures, long clusterId) {
+    /**
+     * @param otherLeader the group's leader, if this node knows one and does not lead itself
+     */
+    public HandingOn(
+            EventLoop loop,
+            LeaderLine line,
+            Supplier<Optional<Member>> otherLeader,
+            Failures failures,
+            long clusterId) {
         this.loop = loop;
         this.line = line;
+        this.otherLeader = otherLeader;
         this.failures = failures;
         this.clusterId = clusterId;
     }
@@ -88,7 +101,7 @@ public final class HandingOn implements ServerInterceptor {
         if (RedirectHeader.isIn(headers) || !LEADERS_METHODS.contains(method)) {
             return next.startCall(call, headers);
         }
-        if (line.toLeader().isEmpty()) return next.startCall(call, headers);
+        if (otherLeader.get().isEmpty()) return next.startCall(call, headers);
         call.request(1);
         return new Undecided<>(call, headers, next);
     }
@@ -124,7 +137,7 @@ public final class HandingOn implements ServerInterceptor {
 
         private ServerCall.Listener<Q> decide(Q first) {
             if (isStopping || onlyReads(first)) return keep();
-            Optional<LeaderLine.Way> leader = line.toLeader();
+            Optional<LeaderLine.Way> leader = otherLeader.get().flatMap(line::to);
             if (leader.isEmpty()) return keep();
             var relay = new Relay<>(loop, call, leader.get(), failures, clusterId);
             if (!relay.isUnary()) streams.add(relay);

@@ -10,14 +10,16 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
 import io.quorate.wire.Address;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
- * The connection on which this node hands clients' calls on to the leader. It leads to the leader's
- * peer address, because members always reach each other there. The members' own messages have
- * another connection, because large requests would delay them. Owned by the loop.
+ * The connections on which this node hands clients' calls on to leaders. All groups with the same
+ * leader share one. It leads to the leader's peer address, because members always reach each other
+ * there. The members' own messages have another connection, because large requests would delay
+ * them. Owned by the loop.
  */
 public final class LeaderLine {
 
@@ -43,34 +45,31 @@ public final class LeaderLine {
     private record Open(String address, Way way) {}
 
     private final EventLoop loop;
-    private final Supplier<Optional<Member>> leader;
+
     private final ByteBufAllocator buffers;
-    private Optional<Open> open = Optional.empty();
+    private final Map<NodeId, Open> open = new TreeMap<>();
 
     /**
-     * @param leader the leader, if this node knows one and does not lead itself
      * @param buffers for answers on their way to clients
      */
-    public LeaderLine(EventLoop loop, Supplier<Optional<Member>> leader, ByteBufAllocator buffers) {
+    public LeaderLine(EventLoop loop, ByteBufAllocator buffers) {
         this.loop = loop;
-        this.leader = leader;
+
         this.buffers = buffers;
     }
 
-    /** The channel to the leader; empty if this node leads, or knows no leader it can dial. */
-    Optional<Way> toLeader() {
-        Optional<Member> now = leader.get().filter(member -> Address.isFit(member.address()));
-        if (now.isPresent() && !isOpenTo(now.get())) {
-            close();
-            open = now.map(this::open);
+    /** The channel to a leader; empty if this node cannot dial it. */
+    Optional<Way> to(Member leader) {
+        Open line = open.get(leader.id());
+        if (line == null || !line.address().equals(leader.address())) {
+            if (!Address.isFit(leader.address())) return Optional.empty();
+            if (line != null) line.way().channel().shutdown();
+            line = open(leader);
+            open.put(leader.id(), line);
         }
-        return now.flatMap(_ -> open).map(Open::way);
-    }
-
-    private boolean isOpenTo(Member member) {
-        return open.filter(old -> old.address().equals(member.address()))
-                .filter(old -> old.way().leader().equals(member.id()))
-                .isPresent();
+        // The member may have been down while it led nothing.
+        line.way().channel().resetConnectBackoff();
+        return Optional.of(line.way());
     }
 
     private Open open(Member to) {
@@ -85,7 +84,7 @@ public final class LeaderLine {
 
     /** Calls that are under way end by themselves. */
     public void close() {
-        open.ifPresent(old -> old.way().channel().shutdown());
-        open = Optional.empty();
+        open.values().forEach(old -> old.way().channel().shutdown());
+        open.clear();
     }
 }

@@ -15,6 +15,7 @@ import io.quorate.adapter.grpc.memory.Bounding;
 import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.replica.Failure;
 import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
 
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
@@ -79,6 +80,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
                 loop.schedule(this::checkDeparture, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        GroupHeader.addTo(headers, failures.group().value());
         leader.start(this.new Answers(), headers);
         leader.request(1);
         if (!isUnary()) Metered.ofCall().whenTooMuch(() -> cutShort(Bounding.TOO_MANY_REQUESTS));

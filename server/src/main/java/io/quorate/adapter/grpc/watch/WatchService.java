@@ -65,7 +65,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     }
 
     private void begin(WatchRequest request, StreamObserver<WatchResponse> responses) {
-        ReadLevel level = ReadLevel.of(request.getContext(), headers.clusterId());
+        ReadLevel level = ReadLevel.of(request.getContext(), headers);
         if (level instanceof ReadLevel.AtRevision) {
             throw Failures.invalid(
                     "a watch begins at from_revision; at_revision is only for reads");

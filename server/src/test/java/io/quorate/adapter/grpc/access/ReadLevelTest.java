@@ -8,7 +8,11 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
@@ -44,11 +48,12 @@ final class ReadLevelTest {
     }
 
     private static Arrival.Request asked(RequestContext.Builder context) {
-        return ReadLevel.of(context.build(), CLUSTER).read(NOBODY);
+        var self = new Identity(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft");
+        return ReadLevel.of(context.build(), new Headers(self)).read(NOBODY);
     }
 
     private static ByteString token(Floor written) {
-        return Token.read(ByteString.EMPTY, CLUSTER).afterWrite(written);
+        return Token.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST).afterWrite(written);
     }
 
     /** It has not heard yet what there is, and would say that there is nothing. */

@@ -12,6 +12,7 @@ import io.grpc.protobuf.StatusProto;
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Floors.Place;
 import io.quorate.client.core.Guarantee;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -62,7 +63,10 @@ final class SessionTokenTest {
     }
 
     private static ErrorReason refused(ByteString token) {
-        var status = assertThrows(StatusRuntimeException.class, () -> Token.read(token, CLUSTER));
+        var status =
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> Token.read(token, CLUSTER, GroupId.FIRST));
         try {
             var rpc = StatusProto.fromThrowable(status);
             return rpc.getDetails(0).unpack(ErrorDetail.class).getReason();
@@ -97,7 +101,7 @@ final class SessionTokenTest {
         for (int i = 0; i < Token.VECTORS_MAX; i++) {
             vectors.addVectors(VectorFloor.newBuilder().setKeyspace("k" + i));
         }
-        Token.read(sealed(vectors), CLUSTER);
+        Token.read(sealed(vectors), CLUSTER, GroupId.FIRST);
         vectors.addVectors(VectorFloor.newBuilder().setKeyspace("one more"));
         assertEquals(ErrorReason.INVALID, refused(sealed(vectors)));
     }
@@ -112,7 +116,10 @@ final class SessionTokenTest {
     @Test
     void theRefusalOfABadTokenSaysThatNothingWasDone() {
         ByteString cut = sealed(floors(0, 5, 9)).substring(1);
-        var status = assertThrows(StatusRuntimeException.class, () -> Token.read(cut, CLUSTER));
+        var status =
+                assertThrows(
+                        StatusRuntimeException.class,
+                        () -> Token.read(cut, CLUSTER, GroupId.FIRST));
         assertEquals(Status.Code.INVALID_ARGUMENT, status.getStatus().getCode());
     }
 
@@ -124,7 +131,7 @@ final class SessionTokenTest {
                         .addGroups(GroupFloor.newBuilder().setGroup(2).setRead(4))
                         .addVectors(
                                 VectorFloor.newBuilder().setKeyspace("carts").putCounters("n1", 3));
-        Token token = Token.read(sealed(before), CLUSTER);
+        Token token = Token.read(sealed(before), CLUSTER, GroupId.FIRST);
         SessionFloors after = content(token.afterWrite(new Floor(0, 12)));
         assertEquals(before.getVectorsList(), after.getVectorsList());
         assertEquals(before.getGroups(1), after.getGroups(1));
@@ -135,8 +142,8 @@ final class SessionTokenTest {
     @Test
     void anEarlierEpochChangesNoFloor() {
         ByteString token = sealed(floors(2, 5, 9));
-        assertEquals(token, Token.read(token, CLUSTER).afterRead(new Floor(1, 99)));
-        assertEquals(token, Token.read(token, CLUSTER).afterWrite(new Floor(0, 0)));
+        assertEquals(token, Token.read(token, CLUSTER, GroupId.FIRST).afterRead(new Floor(1, 99)));
+        assertEquals(token, Token.read(token, CLUSTER, GroupId.FIRST).afterWrite(new Floor(0, 0)));
     }
 
     @Test
@@ -144,14 +151,14 @@ final class SessionTokenTest {
         for (long seed = 0; seed < 300; seed++) {
             var random = new SplittableRandom(seed);
             Floors client = Floors.NONE;
-            Token server = Token.read(ByteString.EMPTY, CLUSTER);
+            Token server = Token.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST);
             for (int i = 0; i < 10; i++) {
                 var place = new Place(CLUSTER, 3, 1 + random.nextLong(50));
                 var floor = new Floor(3, place.revision());
                 boolean isRead = random.nextBoolean();
                 client = isRead ? client.afterRead(place) : client.afterWrite(place);
                 ByteString next = isRead ? server.afterRead(floor) : server.afterWrite(floor);
-                server = Token.read(next, CLUSTER);
+                server = Token.read(next, CLUSTER, GroupId.FIRST);
                 GroupFloor group = content(next).getGroups(0);
                 assertEquals(
                         client.groups().get(Floors.FIRST_GROUP),

@@ -20,6 +20,7 @@ import io.quorate.replica.Footing;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
+import io.quorate.replica.node.OnlyGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,7 +82,7 @@ final class FindingPeersTest {
                             new Belonging(id, new Footing.Sure(), Members.NONE, 0, _ -> {}),
                             PeerListener.NOBODY,
                             new TreeMap<>(Map.of(id, address)));
-            services.addService(new PeerService(peers, this));
+            services.addService(new PeerService(peers, new OnlyGroup(this)));
         }
 
         /** Begins with a log that has this address of the moved member. */

@@ -23,6 +23,7 @@ import io.quorate.replica.Belonging;
 import io.quorate.replica.Footing;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
+import io.quorate.replica.node.OnlyGroup;
 
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,7 @@ final class PeerServiceTest {
     private final List<Arrival> heard = new ArrayList<>();
 
     private final PeerService service =
-            new PeerService(peers(N1, 11, new Footing.Sure()), new Replica());
+            new PeerService(peers(N1, 11, new Footing.Sure()), new OnlyGroup(new Replica()));
     private final FakeCall<PeerWelcome> call = new FakeCall<>();
     private final StreamObserver<PeerFrame> stream = service.exchange(call);
 
@@ -162,7 +163,9 @@ final class PeerServiceTest {
     /** Not even what would end the stream of a node that does. */
     @Test
     void aNodeThatLostItsDiskHearsNoMessages() {
-        var shut = new PeerService(peers(N1, 12, new Footing.Refused(N2)), new Replica());
+        var shut =
+                new PeerService(
+                        peers(N1, 12, new Footing.Refused(N2)), new OnlyGroup(new Replica()));
         StreamObserver<PeerFrame> unheard = shut.exchange(call);
         unheard.onNext(hello());
         unheard.onNext(malformed());

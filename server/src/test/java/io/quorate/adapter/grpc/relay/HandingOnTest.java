@@ -68,9 +68,9 @@ final class HandingOnTest {
                         OptionalLong.empty(),
                         Member.Standing.VOTER,
                         Member.Standing.VOTER);
-        line = new LeaderLine(loop.loop, () -> Optional.of(member), memory.buffers());
+        line = new LeaderLine(loop.loop, memory.buffers());
         var failures = new Failures(new PeerDirectory());
-        handingOn = new HandingOn(loop.loop, line, failures, 1);
+        handingOn = new HandingOn(loop.loop, line, () -> Optional.of(member), failures, 1);
         follower =
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)

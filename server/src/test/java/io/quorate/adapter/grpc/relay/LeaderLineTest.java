@@ -13,16 +13,14 @@ import io.quorate.core.engine.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A follower's line to whoever leads. No call is made on it. */
 final class LeaderLineTest {
 
     private final OneLoop loop = new OneLoop();
-    private Optional<Member> leader = Optional.empty();
-    private final LeaderLine line =
-            new LeaderLine(loop.loop, () -> leader, UnpooledByteBufAllocator.DEFAULT);
+
+    private final LeaderLine line = new LeaderLine(loop.loop, UnpooledByteBufAllocator.DEFAULT);
 
     @AfterEach
     void stop() {
@@ -32,29 +30,26 @@ final class LeaderLineTest {
 
     private LeaderLine.Way wayTo(String id, String address) {
         var voter = Member.Standing.VOTER;
-        leader =
-                Optional.of(
-                        new Member(new NodeId(id), address, OptionalLong.empty(), voter, voter));
-        LeaderLine.Way way = line.toLeader().orElseThrow();
+        var leader = new Member(new NodeId(id), address, OptionalLong.empty(), voter, voter);
+        LeaderLine.Way way = line.to(leader).orElseThrow();
         assertEquals(id, way.leader().name());
         return way;
     }
 
     @Test
-    void theLineFollowsTheLeaderAndItsAddressAndLeavesNoOtherOpen() {
+    void eachLeaderHasOneLineWhichFollowsItsAddress() {
         loop.run(
                 () -> {
-                    assertEquals(Optional.empty(), line.toLeader());
                     LeaderLine.Way first = wayTo("n1", "127.0.0.1:7201");
                     assertSame(first, wayTo("n1", "127.0.0.1:7201"));
                     LeaderLine.Way second = wayTo("n2", "127.0.0.1:7202");
-                    assertTrue(first.channel().isShutdown());
+                    assertSame(first, wayTo("n1", "127.0.0.1:7201"));
                     LeaderLine.Way moved = wayTo("n2", "127.0.0.1:7302");
                     assertTrue(second.channel().isShutdown());
                     assertFalse(moved.channel().isShutdown());
                     wayTo("n3", "127.0.0.1:7302");
-                    leader = Optional.empty();
-                    assertEquals(Optional.empty(), line.toLeader());
+                    line.close();
+                    assertTrue(first.channel().isShutdown() && moved.channel().isShutdown());
                 });
     }
 }

@@ -1,0 +1,133 @@
+package io.quorate.adapter.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.access.Writes;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GroupCalls;
+import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.kv.KvService;
+import io.quorate.adapter.grpc.kv.PastGets;
+import io.quorate.adapter.grpc.kv.Pipelines;
+import io.quorate.adapter.grpc.kv.RangeReads;
+import io.quorate.adapter.grpc.lock.ElectionsService;
+import io.quorate.adapter.grpc.lock.Locking;
+import io.quorate.adapter.grpc.lock.LocksService;
+import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.relay.HandingOn;
+import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.watch.WatchService;
+import io.quorate.core.directory.Directory;
+import io.quorate.replica.Arrivals;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/** All services of one consensus group. */
+final class GroupServices implements GroupCalls {
+
+    private final ViewReads reads;
+    private final Pipelines pipelines;
+    private final MaintenanceService maintenance;
+    private final Homes homes;
+    private final HandingOn handingOn;
+    private final List<BindableService> services;
+
+    GroupServices(Serving node, LeaderLine line, ServedGroup group) {
+        EventLoop loop = node.loop();
+        GrpcPeers links = node.links();
+        Arrivals arrivals = group.arrivals();
+        AnswerRoom answers = node.memory().answers();
+        var failures = new Failures(links.directory(), group.id());
+        var headers = new Headers(links.self(), group.id());
+        Supplier<Directory> routes =
+                group.id().isFirst() ? node.holdings()::directory : () -> Directory.EMPTY;
+        var names = new KeyspaceNames(arrivals::post, failures, group::keyspace, routes);
+        reads = new ViewReads(names, headers, failures, node.pool(), answers);
+        var past = new PastGets(reads);
+        var ranges = new RangeReads(reads);
+        var writes = new Writes(arrivals, failures, node.calls());
+        var locking =
+                new Locking(
+                        arrivals,
+                        writes,
+                        reads,
+                        names,
+                        headers,
+                        failures,
+                        group.watches(),
+                        System::nanoTime);
+        var description = new StatusDescription(links, headers, group, node.holdings());
+        pipelines =
+                new Pipelines(
+                        loop,
+                        arrivals,
+                        names,
+                        headers,
+                        failures,
+                        past,
+                        node.calls(),
+                        node.memory());
+        maintenance =
+                new MaintenanceService(
+                        loop,
+                        arrivals,
+                        headers,
+                        failures,
+                        group.snapshots(),
+                        node.snapshotBytesPerSecond(),
+                        System::nanoTime);
+        homes = new Homes(loop, group, node.holdings(), failures);
+        handingOn =
+                new HandingOn(
+                        loop,
+                        line,
+                        () -> links.otherLeader(group.bearings()),
+                        failures,
+                        headers.clusterId());
+        services =
+                List.of(
+                        new KvService(names, writes, headers, failures, past, ranges, pipelines),
+                        new KeyspacesService(writes, headers, failures, names, homes),
+                        new ClientsService(writes, headers),
+                        new WatchService(
+                                arrivals, headers, failures, names, group.watches(), answers),
+                        new LeasesService(arrivals, writes, headers, failures),
+                        new HistoryService(writes, headers),
+                        new LocksService(locking),
+                        new ElectionsService(locking),
+                        new ClusterService(headers, description, arrivals, failures, links),
+                        new GroupsService(new Headers(links.self()), node.holdings()),
+                        maintenance,
+                        new DigestsService(arrivals, headers));
+        maintenance.start();
+    }
+
+    @Override
+    public List<ServerServiceDefinition> services() {
+        return services.stream().map(BindableService::bindService).toList();
+    }
+
+    @Override
+    public List<ServerInterceptor> atClientPort() {
+        return List.of(handingOn);
+    }
+
+    @Override
+    public int views() {
+        return reads.open();
+    }
+
+    @Override
+    public void stop() {
+        handingOn.stop();
+        pipelines.stop();
+        maintenance.stop();
+        homes.ended();
+    }
+}

@@ -1,0 +1,19 @@
+package io.quorate.adapter.grpc;
+
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
+
+import java.util.List;
+
+/** What services know about all groups of this node. Called on the loop. */
+public interface Holdings {
+
+    /** The newest directory that this node has seen. */
+    Directory directory();
+
+    /** The consensus groups that this node holds, ascending. */
+    List<ServedGroup> groups();
+
+    /** Whether every group has completed the last change of the cluster's members. */
+    boolean haveFollowed(Members cluster);
+}

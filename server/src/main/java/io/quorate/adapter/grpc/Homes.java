@@ -1,0 +1,115 @@
+package io.quorate.adapter.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.Failure;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the service for keyspaces needs for those that live outside group 1. On the loop. */
+final class Homes {
+
+    /** How long the answer to a deletion waits for group 1 to free the name. */
+    private static final long FREEING_SECONDS_MAX = 2;
+
+    private final EventLoop loop;
+    private final ServedGroup group;
+    private final Holdings holdings;
+    private final Failures failures;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    Homes(EventLoop loop, ServedGroup group, Holdings holdings, Failures failures) {
+        this.loop = loop;
+        this.group = group;
+        this.holdings = holdings;
+        this.failures = failures;
+    }
+
+    /**
+     * The members on which a new home is placed. Throws the call's status if none can be placed
+     * now.
+     */
+    Members ground() {
+        if (group.state().clusterVersion() < ClusterVersion.WITH_GROUPS) {
+            throw Failures.unsupported(
+                    "this needs cluster version "
+                            + ClusterVersion.WITH_GROUPS
+                            + ", which comes when all members are upgraded and connected; not done");
+        }
+        Members members = group.bearings().members();
+        if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
+        return Members.settled(members.target().voters(), members.target().learners());
+    }
+
+    /**
+     * The engine with this name, or that of this group. Throws the call's status if it is unknown.
+     */
+    EngineKind engine(String word) {
+        if (word.isEmpty()) return group.engine();
+        List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
+        return EngineKind.named(word)
+                .orElseThrow(
+                        () -> Failures.invalid("the engine is none of " + String.join(", ", all)));
+    }
+
+    /** The group that holds the keys of a keyspace of this group's state. */
+    GroupId groupOf(Keyspace keyspace) {
+        return group.state().directory().named(keyspace.name()).map(Home::group).orElse(group.id());
+    }
+
+    /** All keyspaces of group 1's state, each as this node's replica of its own group knows it. */
+    List<Keyspace> keyspaces() {
+        Map<GroupId, ServedGroup> held =
+                holdings.groups().stream().collect(Collectors.toMap(ServedGroup::id, each -> each));
+        return group.state().keyspaces().all().stream()
+                .flatMap(
+                        listed ->
+                                held
+                                        .getOrDefault(groupOf(listed), group)
+                                        .state()
+                                        .keyspaces()
+                                        .named(listed.name())
+                                        .stream())
+                .toList();
+    }
+
+    /**
+     * Delays the answer to a deletion until the name is free, so that the caller can use it again.
+     */
+    <T> StreamObserver<T> onceFree(StreamObserver<T> call) {
+        if (group.id().isFirst()) return call;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T deleted) {
+                var _ = end.thenRun(() -> Answers.send(call, deleted));
+                var _ = loop.schedule(Homes.this::ended, FREEING_SECONDS_MAX, TimeUnit.SECONDS);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    /** This node no longer serves the group. */
+    void ended() {
+        end.complete(null);
+    }
+}

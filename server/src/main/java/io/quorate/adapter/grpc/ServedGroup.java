@@ -1,0 +1,28 @@
+package io.quorate.adapter.grpc;
+
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Arrivals;
+import io.quorate.replica.watch.WatchHub;
+
+import java.util.Optional;
+
+/** The parts of one consensus group that its services use. Only the loop may read them. */
+public record ServedGroup(
+        GroupId id,
+        EngineKind engine,
+        Bearings bearings,
+        Arrivals arrivals,
+        KeyValueMachine state,
+        WatchHub watches,
+        SnapshotSource snapshots,
+        StorageFigures storage) {
+
+    /** The keyspace with this name, if its keys are in this group. */
+    Optional<Keyspace> keyspace(String name) {
+        return state.keyspaces().named(name).filter(_ -> state.directory().named(name).isEmpty());
+    }
+}

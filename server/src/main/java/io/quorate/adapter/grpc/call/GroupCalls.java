@@ -1,0 +1,22 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+
+import java.util.List;
+
+/** How one group serves clients at this node. On the loop. */
+public interface GroupCalls {
+
+    /** Its services. The node refuses the methods that they lack. */
+    List<ServerServiceDefinition> services();
+
+    /** Sees the calls of clients before the services do, but not those that members hand on. */
+    List<ServerInterceptor> atClientPort();
+
+    /** How many views of its store are open. Any thread may ask. */
+    int views();
+
+    /** The group or the node is stopping. Ends streams after their answers. */
+    void stop();
+}

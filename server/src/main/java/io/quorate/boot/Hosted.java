@@ -1,0 +1,33 @@
+package io.quorate.boot;
+
+import io.quorate.core.engine.Members;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** A resident with everything that it needs on this node. It is opened and closed off the loop. */
+interface Hosted {
+
+    /** Takes part in its group and serves clients from now on. On the loop. */
+    void moveIn();
+
+    /** Its group has ended. On the loop. */
+    void moveOut();
+
+    /** Whether it has completed the last change of the cluster's members. On the loop. */
+    boolean hasFollowed(Members cluster);
+
+    /** Whether its store takes no writes until this node is started again. */
+    boolean isStoppedByQuota();
+
+    /** Begins no more work on its disk. */
+    void stopWork();
+
+    /**
+     * Flushes and closes its store, when the loop no longer uses it.
+     *
+     * @param patience how long to wait for work that has begun
+     * @return false if that work goes on; the store is then still open
+     */
+    boolean close(Duration patience) throws IOException;
+}

@@ -1,0 +1,178 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.file.StateThread;
+import io.quorate.adapter.grpc.ServedGroup;
+import io.quorate.adapter.loop.Glimpse;
+import io.quorate.adapter.loop.WatchReads;
+import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Following;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.ChangeAnswer;
+import io.quorate.replica.Failure;
+import io.quorate.replica.Replica;
+import io.quorate.replica.ReplicaPorts;
+import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.Standing;
+import io.quorate.replica.StateWork;
+import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.watch.WatchHub;
+import io.quorate.replica.watch.WatchLimits;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the replica of one consensus group to the node. */
+final class HostedGroup implements Hosted {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
+
+    private final Commons node;
+    private final GroupId id;
+    private final StateShelf shelf;
+    private final RocksStores stores;
+    private final Engine engine;
+    private final StateThread states;
+    private final Replica replica;
+    private final Glimpse<ReplicaStatus> status;
+    private final ServedGroup served;
+
+    HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
+        this.node = node;
+        this.id = id;
+        this.shelf = storage.shelf();
+        this.stores = storage.stores();
+        this.engine =
+                switch (kind) {
+                    case RAFT -> RaftParts.engine(node.config(), storage.recovered());
+                };
+        KeyValueMachine state = storage.state();
+        var mailbox = new GroupMailbox(node.loop(), id, this::status);
+        this.states = new StateThread(shelf, mailbox::post, node.fatal());
+        var watches =
+                new WatchHub(
+                        state,
+                        new WatchReads(node.pool(), mailbox, node.fatal()),
+                        WatchLimits.defaults());
+        var observers =
+                new Observers(
+                        new NodeEvents(id, node.metrics(), node.servers()::setServing),
+                        new Sentences(id, node.happenings()));
+        StateWork work = states.work();
+        var ports =
+                new ReplicaPorts(
+                        node.journal(),
+                        node.peers().of(id),
+                        work,
+                        work,
+                        work,
+                        work,
+                        observers,
+                        watches);
+        this.replica = new Replica(node.config().id(), id, engine, state, ports, node.limits());
+        this.status = new Glimpse<>(node.eventLoop(), replica::status);
+        this.served =
+                new ServedGroup(
+                        id,
+                        kind,
+                        engine.bearings(),
+                        mailbox,
+                        state,
+                        watches,
+                        new StateSnapshots(states),
+                        node.figures().of(id, state));
+    }
+
+    /** Any thread may ask. */
+    ReplicaStatus status() {
+        return status.get();
+    }
+
+    ServedGroup served() {
+        return served;
+    }
+
+    @Override
+    public void moveIn() {
+        node.loop().residents().moveIn(id, replica);
+        node.steward().careFor(id, engine, served.state());
+        node.entrance().guard(served.watches());
+        node.servers().serve(served);
+    }
+
+    @Override
+    public void moveOut() {
+        node.servers().drop(id);
+        node.entrance().release(served.watches());
+        node.steward().forget(id);
+        node.loop().residents().moveOut(id);
+        node.peers().of(id).connect(Members.NONE);
+        node.figures().forget(id);
+    }
+
+    @Override
+    public boolean hasFollowed(Members cluster) {
+        return id.isFirst() || Following.hasArrived(engine.status(), cluster);
+    }
+
+    /**
+     * Hands the leadership over if this node has it. If that fails, the others hold an election.
+     */
+    CompletableFuture<Void> handOver() {
+        var over = new CompletableFuture<Void>();
+        var answer =
+                new ChangeAnswer() {
+                    @Override
+                    public void done(Standing standing, Optional<NodeId> leader) {
+                        LOG.info("handed over to {} group={}", leader, id.value());
+                        over.complete(null);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        LOG.info("did not hand over: {} group={}", failure, id.value());
+                        over.complete(null);
+                    }
+                };
+        node.loop()
+                .run(
+                        () -> {
+                            if (replica.leads())
+                                node.loop()
+                                        .post(id, new Arrival.Transfer(Optional.empty(), answer));
+                            else over.complete(null);
+                        });
+        return over;
+    }
+
+    @Override
+    public boolean isStoppedByQuota() {
+        return stores.isStoppedByQuota();
+    }
+
+    @Override
+    public void stopWork() {
+        states.stop();
+    }
+
+    @Override
+    public boolean close(Duration patience) throws IOException {
+        if (!states.hasEndedWithin(patience)) return false;
+        if (!shelf.flush())
+            LOG.warn(
+                    "did not flush the store, because the disk is full: the journal has all its data");
+        shelf.close();
+        return true;
+    }
+}

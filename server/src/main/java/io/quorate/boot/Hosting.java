@@ -1,0 +1,204 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.Holdings;
+import io.quorate.adapter.grpc.ServedGroup;
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.node.Steward;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The residents of this node. A thread of its own stores each new directory, and then opens and
+ * closes residents until they match it. Any thread may call this.
+ */
+final class Hosting implements Steward.Host, Holdings {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Hosting.class);
+
+    /** How long to wait after the disk has refused something, or for the work of an ended group. */
+    private static final Duration AGAIN = Duration.ofSeconds(2);
+
+    private final Supplier<Commons> node;
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(
+                    1,
+                    Thread.ofPlatform().name("hosting").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+    private final Map<GroupId, Hosted> held = new ConcurrentSkipListMap<>();
+
+    /** Those that have moved out, and are not closed yet. */
+    private final Queue<Hosted> leaving = new ConcurrentLinkedQueue<>();
+
+    private volatile Roster wanted;
+    private Roster stored;
+
+    /**
+     * @param node asked only once the node has all its parts, some of which need this one
+     */
+    Hosting(Roster stored, Supplier<Commons> node) {
+        this.stored = stored;
+        this.wanted = stored;
+        this.node = node;
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** Opens all residents of the stored roster, before the journal's thread and the loop start. */
+    void begin(HostedGroup first, GroupStorage.Log log) throws IOException, JournalDamaged {
+        hold(GroupId.FIRST, first);
+        stored.deleteEnded(dataDir());
+        openMissing(log);
+    }
+
+    private Path dataDir() {
+        return node.get().config().node().dataDir();
+    }
+
+    @Override
+    public void follow(Directory directory, long epoch) {
+        wanted = new Roster(directory, epoch);
+        thread.execute(this::catchUp);
+    }
+
+    private void catchUp() {
+        try {
+            Roster next = wanted;
+            if (!next.equals(stored)) next.write(dataDir());
+            stored = next;
+            moveOutEnded();
+            boolean areClosed = closeLeaving(AGAIN);
+            if (areClosed) stored.deleteEnded(dataDir());
+            openMissing(GroupStorage.Log.NONE);
+            if (!areClosed) tryAgain();
+        } catch (IOException refused) {
+            LOG.error("cannot open or delete a group, and tries again: {}", refused.toString());
+            tryAgain();
+        } catch (JournalDamaged | RuntimeException | Error broken) {
+            if (!thread.isShutdown()) node.get().fatal().accept(broken);
+        }
+    }
+
+    private void tryAgain() {
+        if (!thread.getQueue().isEmpty()) return;
+        var _ = thread.schedule(this::catchUp, AGAIN.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void moveOutEnded() {
+        for (GroupId group : List.copyOf(held.keySet())) {
+            if (!stored.directory().hasEnded(group)) continue;
+            Hosted ended = held.remove(group);
+            leaving.add(ended);
+            CompletableFuture.runAsync(ended::moveOut, node.get().loop()::run).join();
+            LOG.info("group={} has ended", group.value());
+        }
+    }
+
+    private boolean closeLeaving(Duration patience) throws IOException {
+        while (!leaving.isEmpty() && leaving.element().close(patience)) leaving.remove();
+        return leaving.isEmpty();
+    }
+
+    private void openMissing(GroupStorage.Log log) throws IOException, JournalDamaged {
+        for (Home home : stored.directory().homes()) {
+            if (held.containsKey(home.group()) || thread.isShutdown()) continue;
+            hold(home.group(), open(home, log));
+            LOG.info("group={} keyspace={}", home.group().value(), home.keyspace().name());
+        }
+    }
+
+    private Hosted open(Home home, GroupStorage.Log log) throws IOException, JournalDamaged {
+        Commons commons = node.get();
+        StoreListener listener = Measuring.store(commons.metrics());
+        return switch (home.route()) {
+            case Route.InGroup route ->
+                    new HostedGroup(
+                            commons,
+                            home.group(),
+                            route.engine(),
+                            GroupStorage.open(
+                                    commons.config(), listener, home, route, stored.epoch(), log));
+        };
+    }
+
+    private void hold(GroupId group, Hosted hosted) {
+        node.get().loop().run(hosted::moveIn);
+        held.put(group, hosted);
+    }
+
+    @Override
+    public Directory directory() {
+        return node.get().steward().directory();
+    }
+
+    @Override
+    public List<ServedGroup> groups() {
+        return held(HostedGroup.class).map(HostedGroup::served).toList();
+    }
+
+    /** The residents of one kind, ascending by group. */
+    <T extends Hosted> Stream<T> held(Class<T> kind) {
+        return held.values().stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    @Override
+    public boolean haveFollowed(Members cluster) {
+        return held.values().stream().allMatch(hosted -> hosted.hasFollowed(cluster));
+    }
+
+    boolean isStoppedByQuota() {
+        return held.values().stream().anyMatch(Hosted::isStoppedByQuota);
+    }
+
+    /**
+     * Follows no more directories, and hands all leaderships over, so that no group has a pause.
+     */
+    void handOver(Duration patience) {
+        thread.close();
+        var all =
+                held(HostedGroup.class)
+                        .map(HostedGroup::handOver)
+                        .toArray(CompletableFuture<?>[]::new);
+        boolean isInTime =
+                CompletableFuture.allOf(all)
+                        .thenApply(_ -> true)
+                        .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+                        .join();
+        if (!isInTime) LOG.warn("did not hand over the leadership in time");
+    }
+
+    /** Begins no more work on the disk. */
+    void stopWork() {
+        held.values().forEach(Hosted::stopWork);
+    }
+
+    /**
+     * Closes all stores, when the loop has ended.
+     *
+     * @return false if work on one of them takes longer than the patience
+     */
+    boolean close(Duration patience) throws IOException {
+        leaving.addAll(held.values());
+        return closeLeaving(patience);
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Target;
+
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * How a group follows the members of group 1. Its leader may know an old membership of group 1. So
+ * it only takes steps that the cluster never takes back: it adds a node, gives it a vote, or
+ * removes a node that the cluster has removed. A node that is only missing stays. Addresses may go
+ * back, but links use those of group 1.
+ */
+public final class Following {
+
+    private Following() {}
+
+    /**
+     * The next change of a group; empty if none is needed or possible.
+     *
+     * @param cluster a committed membership of group 1
+     */
+    public static Optional<MembershipChange> next(Members group, Members cluster) {
+        Target target = group.target();
+        var added = new TreeMap<NodeId, String>();
+        var promoted = new TreeSet<NodeId>();
+        var moved = new TreeMap<NodeId, String>();
+        for (Member node : cluster.members()) {
+            NodeId id = node.id();
+            Optional<Member> known = group.find(id);
+            if (known.isEmpty() && !group.isRemoved(id)) added.put(id, node.address());
+            if (node.now() == Member.Standing.VOTER && target.learners().containsKey(id))
+                promoted.add(id);
+            if (known.isPresent() && !known.get().address().equals(node.address()))
+                moved.put(id, node.address());
+        }
+        var removed = new TreeSet<>(target.ids());
+        removed.retainAll(cluster.removed());
+        return Stream.<MembershipChange>of(
+                        new MembershipChange.AddLearners(added),
+                        new MembershipChange.Promote(promoted),
+                        new MembershipChange.Remove(removed),
+                        new MembershipChange.Readdress(moved))
+                .filter(change -> change.from(group) instanceof MembershipChange.Aim.At)
+                .findFirst();
+    }
+
+    /** Whether a group has committed the same voters and learners as the cluster has. */
+    public static boolean hasArrived(EngineStatus group, Members cluster) {
+        Members members = group.members();
+        return !members.isChanging()
+                && group.commitIndex() >= group.membersIndex()
+                && members.ids().equals(cluster.ids())
+                && members.voters().equals(cluster.voters());
+    }
+}

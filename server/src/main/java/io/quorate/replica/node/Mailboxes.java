@@ -1,0 +1,17 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.Arrival;
+
+/** How adapters reach the residents of a node. */
+public interface Mailboxes {
+
+    /**
+     * Queues an arrival for one group. If the node does not hold it, a request is refused, and
+     * anything else is dropped.
+     */
+    void post(GroupId group, Arrival arrival);
+
+    /** Queues an arrival for every group. */
+    void postAll(Arrival arrival);
+}

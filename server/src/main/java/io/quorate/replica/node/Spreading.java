@@ -1,0 +1,54 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Spread;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Spreads the leaders when a group or a voter has appeared. Once they are even it rests, so an
+ * operator's choice of a leader stays. It never moves the leader of group 1.
+ */
+final class Spreading {
+
+    private final NodeId self;
+    private SortedSet<NodeId> votersBefore = new TreeSet<>();
+    private int groupsBefore;
+
+    /** Limited, because a member that is unfit to lead hands each group back. */
+    private int movesLeft;
+
+    Spreading(NodeId self) {
+        this.self = self;
+    }
+
+    /**
+     * @param voters those that are up
+     */
+    void look(Collection<Ward> wards, SortedSet<NodeId> voters) {
+        if (wards.size() > groupsBefore || !votersBefore.containsAll(voters))
+            movesLeft = 2 * wards.size();
+        groupsBefore = wards.size();
+        votersBefore = voters;
+        if (movesLeft == 0 || wards.stream().anyMatch(Ward::isAsked)) return;
+        List<NodeId> leaders =
+                wards.stream().flatMap(ward -> ward.engine.bearings().leader().stream()).toList();
+        if (leaders.size() < wards.size()) return;
+        Optional<Spread.Move> move = Spread.next(voters, leaders);
+        if (move.isEmpty()) movesLeft = 0;
+        else if (move.get().from().equals(self)) handOverOne(wards, move.get().to());
+    }
+
+    private void handOverOne(Collection<Ward> wards, NodeId to) {
+        for (Ward ward : wards) {
+            if (ward.group.isFirst() || !ward.isAtHand() || !ward.keepsUp(to)) continue;
+            movesLeft--;
+            ward.handOver(Optional.of(to));
+            return;
+        }
+    }
+}

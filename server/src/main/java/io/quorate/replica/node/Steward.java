@@ -1,0 +1,115 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.KeyValueMachine;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Keeps a node's groups in step with group 1. It has the node hold what the directory names, has
+ * the groups that the node leads follow the cluster's members, and spreads their leaders. It keeps
+ * no plan: each look compares what is with what should be, so any node continues another's work.
+ */
+public final class Steward {
+
+    /** The least time between two looks at the groups. */
+    private static final long LOOK_NANOS = 100_000_000;
+
+    /** Opens and closes residents. */
+    public interface Host {
+
+        /**
+         * Stores a directory durably, and then holds its homes and no others. This may take a
+         * while.
+         *
+         * @param epoch that of group 1, with which new groups begin
+         */
+        void follow(Directory directory, long epoch);
+    }
+
+    private final Residents residents;
+    private final Host host;
+    private final Spreading spreading;
+
+    /** The newest first, because it has the fewest clients that a hand-over would disturb. */
+    private final SortedMap<GroupId, Ward> wards = new TreeMap<>(Comparator.reverseOrder());
+
+    private Directory directory;
+    private long nextLookNanos = Long.MIN_VALUE;
+
+    /**
+     * @param stored the directory that the host has stored last
+     */
+    public Steward(NodeId self, Directory stored, Residents residents, Host host) {
+        this.directory = stored;
+        this.residents = residents;
+        this.host = host;
+        this.spreading = new Spreading(self);
+    }
+
+    /** Cares for a consensus group from now on. Group 1 comes before the first look. */
+    public void careFor(GroupId group, Engine engine, KeyValueMachine state) {
+        wards.put(group, new Ward(group, engine, state, residents));
+    }
+
+    /** A group has moved out. */
+    public void forget(GroupId group) {
+        wards.remove(group);
+    }
+
+    /**
+     * The newest directory that this node has seen. After a restart, group 1 replays older ones. To
+     * follow them would bring ended groups back, without their votes.
+     */
+    public Directory directory() {
+        Directory applied = first().state.directory();
+        return applied.edition() > directory.edition() ? applied : directory;
+    }
+
+    private Ward first() {
+        return wards.get(GroupId.FIRST);
+    }
+
+    /** Does what is due. The loop calls this after each pass, and some times a second. */
+    public void look(long nowNanos) {
+        Directory newest = directory();
+        if (newest.edition() != directory.edition()) {
+            directory = newest;
+            host.follow(newest, first().state.epoch());
+        }
+        if (nowNanos < nextLookNanos || directory.homes().isEmpty()) return;
+        nextLookNanos = nowNanos + LOOK_NANOS;
+        Members cluster = first().state.members().orElse(Members.NONE);
+        for (Home home : first().state.directory().homes()) {
+            Ward ward = wards.get(home.group());
+            if (ward != null) look(home, ward, cluster);
+        }
+        var voters = new TreeSet<>(first().engine.bearings().members().nextVoters());
+        voters.retainAll(residents.connected());
+        spreading.look(wards.values(), voters);
+        wards.values().forEach(Ward::lookEnds);
+    }
+
+    private void look(Home home, Ward ward, Members cluster) {
+        // A keyspace ends in its own log first, so no write there succeeds after its name is free.
+        int keyspace = home.keyspace().id();
+        if (first().isAtHand() && !ward.state.keyspaces().isLive(keyspace)) {
+            first().propose(new Command.DeleteKeyspace(keyspace));
+        }
+        if (ward.isAtHand()) ward.follow(cluster);
+        // A removed node may never apply its removal, so another one has to go on.
+        boolean isRemoved = first().engine.bearings().role() == EngineStatus.Role.OUTSIDER;
+        if (isRemoved && ward.isAtHand()) ward.handOver(Optional.empty());
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.Following;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.ChangeAnswer;
+import io.quorate.replica.Failure;
+import io.quorate.replica.Standing;
+import io.quorate.replica.WriteAnswer;
+
+import java.util.Optional;
+
+/**
+ * One consensus group in the care of the {@link Steward}, which asks it for one thing at a time.
+ */
+final class Ward implements ChangeAnswer, WriteAnswer {
+
+    final GroupId group;
+    final Engine engine;
+    final KeyValueMachine state;
+    private final Mailboxes mailboxes;
+    private boolean isAsked;
+    private long earlierCommit = Long.MAX_VALUE;
+    private Members followed = Members.NONE;
+    private Members following = Members.NONE;
+
+    Ward(GroupId group, Engine engine, KeyValueMachine state, Mailboxes mailboxes) {
+        this.group = group;
+        this.engine = engine;
+        this.state = state;
+        this.mailboxes = mailboxes;
+    }
+
+    /** Whether this node leads the group, and has no request under way. */
+    boolean isAtHand() {
+        return !isAsked && engine.bearings().leads();
+    }
+
+    boolean isAsked() {
+        return isAsked;
+    }
+
+    /** Takes the next step towards the cluster's members, if there is one. */
+    void follow(Members cluster) {
+        Members own = engine.bearings().members();
+        if (cluster.equals(followed) && own.equals(following)) return;
+        Optional<MembershipChange> step = Following.next(own, cluster);
+        if (step.isPresent()) {
+            ask(new Arrival.Change(step.get(), this));
+        } else {
+            followed = cluster;
+            following = own;
+        }
+    }
+
+    /**
+     * Whether a voter has all that was committed at the last look, so a hand-over would be short.
+     */
+    boolean keepsUp(NodeId voter) {
+        EngineStatus status = engine.status();
+        return status.members().voters().contains(voter)
+                && earlierCommit > 0
+                && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
+    }
+
+    void lookEnds() {
+        earlierCommit = engine.bearings().commitIndex();
+    }
+
+    void handOver(Optional<NodeId> to) {
+        ask(new Arrival.Transfer(to, this));
+    }
+
+    void propose(Command command) {
+        ask(new Arrival.Write(CommandCodec.encode(command), this));
+    }
+
+    private void ask(Arrival.Request request) {
+        isAsked = true;
+        mailboxes.post(group, request);
+    }
+
+    @Override
+    public void done(Standing standing, Optional<NodeId> leader) {
+        isAsked = false;
+    }
+
+    @Override
+    public void done(Outcome outcome, Standing standing) {
+        isAsked = false;
+    }
+
+    /** The next look finds what is still to do. */
+    @Override
+    public void failed(Failure failure) {
+        isAsked = false;
+    }
+}
