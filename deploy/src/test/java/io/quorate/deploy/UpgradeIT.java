@@ -24,7 +24,7 @@ class UpgradeIT {
     private static final int STOPPED_WELL = 0;
     private static final int CANNOT_START = 1;
     private static final int FIRST_VERSION = 1;
-    private static final int NEXT_VERSION = 2;
+    private static final int NEXT_VERSION = 3;
     private static final Duration RAISED_DEADLINE = Duration.ofSeconds(60);
 
     @Test
@@ -51,7 +51,7 @@ class UpgradeIT {
                 for (KvdProcess node : cluster.nodes()) {
                     node.await(
                             RAISED_DEADLINE,
-                            "has come to version 2",
+                            "has come to version " + NEXT_VERSION,
                             () -> version(client, node) == NEXT_VERSION);
                 }
                 assertAlike(cluster);

@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.CallTracing;
 import io.quorate.adapter.grpc.call.Failures;
@@ -83,8 +84,8 @@ public final class GrpcServers {
     private final LeaderLine line;
 
     private final PeerService fromPeers;
-    private final Connections peerConnections =
-            new Connections(PEER_CONNECTIONS_MAX, pipeline -> pipeline.addFirst(new Gathering()));
+    private final Connections peerConnections = new Connections(PEER_CONNECTIONS_MAX, this::equip);
+    private final EarlyRequests early;
 
     /**
      * Creates the servers without listening yet.
@@ -108,10 +109,8 @@ public final class GrpcServers {
                 new Connections(
                         connectionsMax,
                         pipeline ->
-                                pipeline.addFirst(
-                                        turns.join(),
-                                        new Silence(KeepAlive.USUAL),
-                                        new Gathering()));
+                                equip(pipeline)
+                                        .addFirst(turns.join(), new Silence(KeepAlive.USUAL)));
         var tracing = new CallTracing(serving.calls());
         line = new LeaderLine(loop, memory.buffers());
         fromPeers = new PeerService(links, mailboxes);
@@ -132,7 +131,8 @@ public final class GrpcServers {
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
         List<Connections> ports = List.of(clientConnections, peerConnections);
-        every(EarlyRequests.LOOK_MILLIS, new EarlyRequests(ports, memory.answers())::look);
+        early = new EarlyRequests(ports, memory.answers());
+        every(UnreadAnswers.LOOK_MILLIS, early::look);
         for (Connections connections : ports) {
             var unread = new UnreadAnswers(connections, memory.answers());
             every(UnreadAnswers.LOOK_MILLIS, () -> unread.look(System.nanoTime()));
@@ -149,6 +149,11 @@ public final class GrpcServers {
         }
         peers = ofPeers.build();
         setServing(false);
+    }
+
+    /** Adds what the connections of both ports need. */
+    private ChannelPipeline equip(ChannelPipeline connection) {
+        return connection.addFirst(new Gathering(), early);
     }
 
     private void every(long millis, Runnable task) {

@@ -39,6 +39,10 @@ public final class KeyspaceTable implements StateTable {
     private final NavigableMap<Integer, Keyspace> keyspaces = new TreeMap<>();
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
+
+    /** A founded group ends with its keyspace, so no entries need to remove the rows. */
+    private final boolean keepsDeleted;
+
     private int last = Keyspaces.DEFAULT;
 
     private final Map<Integer, Optional<Keyspace>> changed = new LinkedHashMap<>();
@@ -51,6 +55,7 @@ public final class KeyspaceTable implements StateTable {
     KeyspaceTable(Store store, LiveDigest digest) {
         this.store = store;
         this.digest = digest;
+        this.keepsDeleted = Founding.idBase(store) != 0;
         try (StoreView view = store.view()) {
             try (StoreCursor rows =
                     view.cursor(Family.META, KeyspaceRows.begin(), KeyspaceRows.end())) {
@@ -112,6 +117,11 @@ public final class KeyspaceTable implements StateTable {
     /** Whether a live keyspace has this number. */
     public boolean isLive(int id) {
         return live(id).isPresent();
+    }
+
+    /** Whether a keyspace is deleted and still has its row. Not to be called during a batch. */
+    public boolean isDeleted(int id) {
+        return deleted.contains(id);
     }
 
     private Optional<Keyspace> live(int id) {
@@ -246,9 +256,9 @@ public final class KeyspaceTable implements StateTable {
         changed.put(id, Optional.of(keyspace.with(keyspace.usage().plus(by))));
     }
 
-    /** Whether deleted keyspaces still have rows. Not to be called during a batch. */
+    /** Whether deleted keyspaces have rows to remove. Not to be called during a batch. */
     boolean hasDeleted() {
-        return !deleted.isEmpty();
+        return !keepsDeleted && !deleted.isEmpty();
     }
 
     /**
@@ -256,6 +266,7 @@ public final class KeyspaceTable implements StateTable {
      * the same on every replica, however the entries are split into batches.
      */
     OptionalInt nextDeleted() {
+        if (keepsDeleted) return OptionalInt.empty();
         IntStream before = deleted.stream().mapToInt(id -> id).filter(id -> find(id).isPresent());
         IntStream inBatch =
                 changed.values().stream()

@@ -104,7 +104,7 @@ public final class Steward {
     private void look(Home home, Ward ward, Members cluster) {
         // A keyspace ends in its own log first, so no write there succeeds after its name is free.
         int keyspace = home.keyspace().id();
-        if (first().isAtHand() && !ward.state.keyspaces().isLive(keyspace)) {
+        if (first().isAtHand() && ward.state.keyspaces().isDeleted(keyspace)) {
             first().propose(new Command.DeleteKeyspace(keyspace));
         }
         if (ward.isAtHand()) ward.follow(cluster);

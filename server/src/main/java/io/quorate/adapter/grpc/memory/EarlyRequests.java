@@ -1,5 +1,8 @@
 package io.quorate.adapter.grpc.memory;
 
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorate.adapter.grpc.transport.Connections;
 
 import java.util.List;
@@ -9,20 +12,32 @@ import java.util.List;
  * heap. HTTP/2 lets each stream send a window that its service has not asked for, and nothing else
  * limits the sum of these windows. On the loop.
  */
-public final class EarlyRequests {
+@Sharable
+public final class EarlyRequests extends ChannelInboundHandlerAdapter {
 
     /** How often to check: so often that a fast network cannot fill the rest of the memory. */
-    public static final long LOOK_MILLIS = 20;
+    private static final long LOOK_NANOS = 20_000_000;
 
     /** If all streams together have sent no more ahead, something else fills the buffers. */
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<Connections> ports;
     private final AnswerRoom room;
+    private long lookedNanos = System.nanoTime();
 
     public EarlyRequests(List<Connections> ports, AnswerRoom room) {
         this.ports = List.copyOf(ports);
         this.room = room;
+    }
+
+    /** Checks only while bytes arrive, so that an idle node can sleep. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        context.fireChannelReadComplete();
+        long now = System.nanoTime();
+        if (now - lookedNanos < LOOK_NANOS) return;
+        lookedNanos = now;
+        look();
     }
 
     /** Streams share their buffers, so ending only some of them might free nothing. */

@@ -1,0 +1,83 @@
+package io.quorate.core.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.Store;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+final class DirectoryTableTest {
+
+    private static final Route ROUTE =
+            new Route.InGroup(
+                    EngineKind.RAFT,
+                    Members.withoutAddresses(List.of(new NodeId("n1")), List.of()));
+
+    private final Store store = new MemoryStore();
+    private final KeyValueMachine state = new KeyValueMachine(store);
+
+    private Outcome apply(Command command) {
+        Entry entry = Entry.command(1, state.applied().index() + 1, CommandCodec.encode(command));
+        return state.apply(List.of(entry)).orElseThrow().getFirst();
+    }
+
+    private Outcome create(String name) {
+        return apply(
+                new Command.CreateHome(
+                        new Command.CreateKeyspace(
+                                name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE),
+                        ROUTE));
+    }
+
+    @Test
+    void ofAThousandGroupsAHundredFitAndNoNumberComesBack() {
+        for (int i = 0; i < 100; i++) assertInstanceOf(Outcome.OfKeyspace.class, create("k" + i));
+        for (int i = 100; i < 1_000; i++) {
+            assertEquals(new Outcome.Refused(new Objection.TooManyGroups(100)), create("k" + i));
+        }
+        assertEquals(101, state.keyspaces().all().size());
+        Home last = state.directory().homes().getLast();
+        apply(new Command.DeleteKeyspace(last.keyspace().id()));
+        create("k99");
+        assertTrue(state.directory().hasEnded(last.group()));
+        assertEquals(new GroupId(102), state.directory().named("k99").orElseThrow().group());
+        assertEquals(state.directory(), new KeyValueMachine(store).directory());
+    }
+
+    @Test
+    void theDigestCoversTheDirectoryAndTheRowsOfAFoundedGroup() {
+        create("orders");
+        assertTrue(state.beginEpoch(7));
+        Home home = state.directory().homes().getFirst();
+        assertEquals(new Route.InGroup(EngineKind.RAFT, Members.NONE), home.route());
+        Store own = new MemoryStore();
+        assertTrue(Founding.found(own, home, state.epoch()));
+        for (KeyValueMachine each : List.of(state, new KeyValueMachine(own))) {
+            assertEquals(1, each.epoch());
+            assertEquals(Optional.of(home.keyspace()), each.keyspaces().named("orders"));
+            try (DigestScan scan = each.view().scan()) {
+                while (scan.readOn(Long.MAX_VALUE)) {}
+                assertEquals(each.digest(), scan.digest());
+            }
+        }
+    }
+}
