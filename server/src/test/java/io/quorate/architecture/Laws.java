@@ -120,8 +120,13 @@ final class Laws {
                                         "io.quorate.core.command..", "io.quorate.core.store.."),
                         ReadsCommands.class),
                 Law.of(
-                        "the store, commands and the state each know only those before",
-                        inOrder("io.quorate.core.", "store..", "command..", "state.."),
+                        "the store, commands, the directory and the state each know only those before",
+                        inOrder(
+                                "io.quorate.core.",
+                                "store..",
+                                "command..",
+                                "directory..",
+                                "state.."),
                         SeesCommands.class,
                         SeesTheState.class),
                 Law.of(

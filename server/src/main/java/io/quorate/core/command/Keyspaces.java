@@ -3,8 +3,8 @@ package io.quorate.core.command;
 import java.util.Optional;
 
 /**
- * Facts about keyspaces. Each has its own keys and limits. All share one sequence of revisions, and
- * a transaction may span several.
+ * Facts about keyspaces. Each has its own keys and limits. Those of a group share one sequence of
+ * revisions, and a transaction may span several.
  */
 public final class Keyspaces {
 
