@@ -31,7 +31,7 @@ final class FloorReads {
 
         static final Comparator<Waiting> LOWEST_FLOOR_FIRST =
                 Comparator.<Waiting, Floor>comparing(waiting -> waiting.read().floor())
-                        .thenComparing(Waiting::number);
+                        .thenComparingLong(Waiting::number);
     }
 
     private final Reads.Server server;

@@ -35,7 +35,6 @@ import java.util.Queue;
  */
 public final class Replica implements Resident {
 
-    private final GroupId group;
     private final Engine engine;
     private final Bearings bearings;
     private final KeyValueMachine state;
@@ -68,7 +67,6 @@ public final class Replica implements Resident {
             KeyValueMachine state,
             ReplicaPorts ports,
             Limits limits) {
-        this.group = group;
         this.engine = engine;
         this.bearings = engine.bearings();
         this.state = state;

@@ -99,7 +99,7 @@ record Asking(Operation operation) implements Question<Operation.Reply> {
         @Override
         public void serve(KeyValueMachine state, Standing standing) {
             attempt.host().burn();
-            attempt.host().process().ifPresent(SimulatedProcess::shown);
+            attempt.replica().shown();
             attempt.reply(
                     switch (operation.wish) {
                         case Operation.Wish.Get(Bytes key, Operation.Level level) -> {
@@ -130,7 +130,7 @@ record Asking(Operation operation) implements Question<Operation.Reply> {
         }
 
         private void look(Operation.Level level, Standing standing) {
-            boolean isFollower = !attempt.host().isLeader();
+            boolean isFollower = !attempt.replica().leads();
             switch (level) {
                 case Operation.Level.Linearizable _ -> {
                     if (isFollower) attempt.saw(Situation.LINEARIZABLE_READ_AT_A_FOLLOWER);

@@ -44,6 +44,11 @@ final class Attempt<T> implements SimulatedHost.Caller {
         return link.host();
     }
 
+    /** The replica that answers. */
+    SimulatedReplica replica() {
+        return link.replica().orElseThrow();
+    }
+
     void saw(Situation situation) {
         link.saw(situation);
     }
@@ -65,7 +70,7 @@ final class Attempt<T> implements SimulatedHost.Caller {
 
     private void arrive() {
         if (isOver) link.saw(Situation.LATE_REQUEST_ARRIVED);
-        boolean isTaken = host().request(this, () -> question.request(this));
+        boolean isTaken = host().request(link.group(), this, () -> question.request(this));
         if (!isTaken) connectionClosed();
     }
 

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import io.quorate.boot.BackupFiles;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.snapshot.Manifest;
@@ -23,12 +24,13 @@ record Backup(long index, Bytes file) {
 
     /** Saves the state of a node, even of one that lags or is cut off. Empty if it has none. */
     static Optional<Backup> of(SimulatedHost host) {
-        if (!host.isUp() || host.storage().wasRotten()) return Optional.empty();
+        if (!host.isUp() || host.storage().states(GroupId.FIRST).wasRotten())
+            return Optional.empty();
         // A snapshot flushes its store. Taking it from a copy leaves the run as it is.
         var aside = new MemoryStates(0);
         try (StateShelf shelf = StateShelf.open(aside, aside)) {
             ((MemoryStore) shelf.live())
-                    .copyFrom((MemoryStore) host.process().orElseThrow().store());
+                    .copyFrom((MemoryStore) host.replica(GroupId.FIRST).orElseThrow().store());
             Optional<Manifest> taken = shelf.take();
             if (taken.isEmpty()) return Optional.empty();
             Bytes file = Bytes.wrap(BackupFiles.saved(shelf, taken.get()));
@@ -48,7 +50,7 @@ record Backup(long index, Bytes file) {
                     BackupFiles.restore(
                             file,
                             clusterId,
-                            storage.states(),
+                            storage.states(GroupId.FIRST).files(),
                             storage.disk(),
                             world.swarm().journal()));
             storage.losePower();

@@ -1,5 +1,8 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.GroupId;
+
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -25,6 +28,15 @@ final class ClientLink {
 
     SimulatedHost host() {
         return host;
+    }
+
+    GroupId group() {
+        return world.group();
+    }
+
+    /** The node's replica of the client's group, if it has one now. */
+    Optional<SimulatedReplica> replica() {
+        return host.replica(group());
     }
 
     void saw(Situation situation) {

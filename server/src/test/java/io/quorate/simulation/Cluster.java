@@ -16,6 +16,7 @@ import java.util.TreeSet;
 final class Cluster {
 
     private final World world;
+    private final Caution caution;
     private final List<SimulatedHost> pool = new ArrayList<>();
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final SimulatedNetwork network;
@@ -25,12 +26,13 @@ final class Cluster {
     /**
      * @param ids of all nodes that the run may have; the first of them are the first members
      */
-    Cluster(List<NodeId> ids, Members members, World world) {
-        this.world = world;
+    Cluster(List<NodeId> ids, Members members, Groups groups) {
+        world = groups.first().world();
+        caution = new Caution(groups, pool);
         int size = world.swarm().size();
         for (NodeId id : ids) {
             Members first = pool.size() < size ? members : Members.NONE;
-            pool.add(new SimulatedHost(id, ids, first, world));
+            pool.add(new SimulatedHost(id, ids, first, groups));
         }
         network =
                 new SimulatedNetwork(
@@ -42,7 +44,6 @@ final class Cluster {
                         pool);
         for (SimulatedHost host : pool) host.connect(network);
         hosts.addAll(pool.subList(0, size));
-        for (int i = 0; i < world.swarm().clients(); i++) clients.add(client(i));
     }
 
     /** The name of a host, by its index. */
@@ -50,9 +51,15 @@ final class Cluster {
         return new NodeId("n" + (host + 1));
     }
 
-    /** A client that is told of all nodes that are in use. */
-    SimulatedClient client(int number) {
-        return new SimulatedClient(number, hosts, pool, world);
+    /** A client of one group that is told of all nodes that are in use. */
+    SimulatedClient client(World its, int number) {
+        var client = new SimulatedClient(number, hosts, pool, its);
+        clients.add(client);
+        return client;
+    }
+
+    Caution caution() {
+        return caution;
     }
 
     /** All that are in use, or were and may come back. */
@@ -110,6 +117,7 @@ final class Cluster {
     /** Whether a node may lose what it promised: the others must be able to go on without it. */
     boolean mayLose(SimulatedHost host) {
         if (host.isLost()) return false;
+        if (world.swarm().hasGroups() && !caution.canDoWithout(Set.of(host.id()))) return false;
         Set<NodeId> left = whole();
         left.remove(host.id());
         return world.invariants().memberships().isQuorumOfAllThatCount(left)
@@ -138,7 +146,8 @@ final class Cluster {
     }
 
     /** Whether those that have lost nothing could decide once a change is through. */
-    boolean survives(Target target) {
+    boolean survives(Target now, Target target) {
+        if (world.swarm().hasGroups() && !caution.allows(now, target)) return false;
         return switch (world.swarm().diskLosses()) {
             case SURVIVABLE -> OpenChanges.canDecide(target, whole());
             case UNBOUNDED -> true;

@@ -25,10 +25,10 @@ final class CodecCheck {
         this.everyNth = everyNth;
     }
 
-    void check(GroupId group, List<PeerMessage> sent) {
+    void check(List<Addressed> sent) {
         if (everyNth == 0) return;
-        for (PeerMessage message : sent) {
-            if (++messages % everyNth == 0) check(group, message);
+        for (Addressed each : sent) {
+            if (++messages % everyNth == 0) check(each.group(), each.message());
         }
     }
 

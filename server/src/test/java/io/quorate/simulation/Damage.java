@@ -2,13 +2,17 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.GroupId;
+
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Whether the bytes on a node's disk are what was written. */
 final class Damage {
 
     private final NodeId node;
-    private boolean isThere;
+    private Set<GroupId> holes = new TreeSet<>();
+    private boolean isUnnoticed;
     private boolean wasThere;
 
     Damage(NodeId node) {
@@ -17,24 +21,28 @@ final class Damage {
 
     /** Bytes on the disk are not any more what was written; the node may refuse it from now on. */
     void done() {
-        isThere = true;
+        isUnnoticed = true;
         wasThere = true;
     }
 
-    /** A process begins with what it found; damage that took nothing is none. */
-    void recovered(Recovered found) {
-        found.hole().ifPresent(hole -> requireDone(hole.toString()));
-        isThere = found.hole().isPresent();
+    /**
+     * A process has opened the journal, and its groups have found these holes. Damage that took
+     * nothing is none.
+     */
+    void recovered(Set<GroupId> withHoles) {
+        if (!withHoles.isEmpty()) requireDone("holes in " + withHoles);
+        holes = new TreeSet<>(withHoles);
+        isUnnoticed = false;
     }
 
-    /** What the node had lost is made good. */
-    void mended() {
-        isThere = false;
+    /** What the node had lost of a group is made good, or the group has ended. */
+    void mended(GroupId group) {
+        holes.remove(group);
     }
 
     /** Whether it is there and not mended. */
     boolean isThere() {
-        return isThere;
+        return isUnnoticed || !holes.isEmpty();
     }
 
     void requireDone(String found) {

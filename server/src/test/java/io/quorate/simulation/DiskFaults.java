@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
+import io.quorate.replica.snapshot.MemoryStates;
 
 import java.io.IOException;
 import java.util.List;
@@ -52,9 +53,10 @@ final class DiskFaults {
         }
         world.saw(Situation.CRASH_AT_A_DISK_OPERATION);
         MemoryDisk disk = host.storage().disk();
+        MemoryStates states = host.storage().anyStates().files();
         int operations = 1 + random.nextInt(random.nextBoolean() ? 4 : 40);
         if (random.nextInt(3) > 0) disk.cutPowerAt(disk.operations() + operations);
-        else host.storage().states().cutPowerAt(host.storage().states().operations() + operations);
+        else states.cutPowerAt(states.operations() + operations);
     }
 
     void slow() {
@@ -145,9 +147,9 @@ final class DiskFaults {
         if (!isSurvivable || host.process().isEmpty() || !cluster.mayLose(host)) return;
         world.saw(Situation.ROW_ROTTED);
         if (random.nextBoolean()) {
-            host.storage().rot();
+            host.storage().anyStates().rot();
         } else {
-            host.storage().rotDigest();
+            host.storage().anyStates().rotDigest();
             host.kill("killed, to find another digest");
             host.startLater();
         }
@@ -166,15 +168,15 @@ final class DiskFaults {
     }
 
     void stallStore() {
-        SimulatedHost host = victim();
-        host.storage().stallStore(true);
-        healing.after(duration(), () -> host.storage().stallStore(false));
+        SimulatedStates states = victim().storage().anyStates();
+        states.stallStore(true);
+        healing.after(duration(), () -> states.stallStore(false));
     }
 
     void flushStore() {
         SimulatedHost host = victim();
         if (host.process().isEmpty()) return;
         world.saw(Situation.STORE_FLUSHED_BY_ITSELF);
-        host.storage().flushStore();
+        host.storage().anyStates().flushStore();
     }
 }

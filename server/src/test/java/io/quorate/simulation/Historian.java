@@ -73,11 +73,11 @@ final class Historian {
     private void compact(SimulatedHost host, long revision) {
         world.event("compacts", host.index(), revision, revision);
         Bytes command = CommandCodec.encode(new Command.Compact(revision));
-        host.ask(new Arrival.Write(command, new Compacted(host, revision)));
+        host.ask(world.group(), new Arrival.Write(command, new Compacted(host, revision)));
     }
 
     private void read(SimulatedHost host, long revision) {
-        host.ask(new Arrival.ReadPast(revision, new Shown(host, revision)));
+        host.ask(world.group(), new Arrival.ReadPast(revision, new Shown(host, revision)));
     }
 
     /** Waits for a compaction. */

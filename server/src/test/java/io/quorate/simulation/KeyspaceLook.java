@@ -20,7 +20,7 @@ record KeyspaceLook(Arrival.Level level, TrueState history) implements Question<
                     @Override
                     public void serve(KeyValueMachine state, Standing standing) {
                         attempt.host().burn();
-                        attempt.host().process().ifPresent(SimulatedProcess::shown);
+                        attempt.replica().shown();
                         new KeyspaceCheck(attempt.host().id(), state, history).requireTrue();
                         attempt.reply(standing.revision());
                     }

@@ -28,7 +28,7 @@ final class Link {
             SimulatedNetwork.Receiver sender,
             SimulatedNetwork.Receiver receiver) {}
 
-    private record Frame(List<PeerMessage> messages, int senderLife, int receiverLife) {}
+    private record Frame(List<Addressed> messages, int senderLife, int receiverLife) {}
 
     private final Ends ends;
     private final SplittableRandom random;
@@ -129,15 +129,15 @@ final class Link {
     }
 
     /** Takes what leaves for the receiver at once. */
-    void send(List<PeerMessage> messages) {
+    void send(List<Addressed> messages) {
         if (isStream) {
             sendTogether(messages);
         } else {
-            for (PeerMessage message : messages) sendAlone(message);
+            for (Addressed message : messages) sendAlone(message);
         }
     }
 
-    private void sendTogether(List<PeerMessage> messages) {
+    private void sendTogether(List<Addressed> messages) {
         var frame = new Frame(messages, ends.sender().life(), ends.receiver().life());
         if (!isCut()) {
             travel(frame);
@@ -163,12 +163,12 @@ final class Link {
                 });
     }
 
-    private void sendAlone(PeerMessage message) {
+    private void sendAlone(Addressed message) {
         if (isCut() || random.nextDouble() < loss) {
             counts.saw(Situation.MESSAGE_LOST);
             return;
         }
-        List<PeerMessage> alone = List.of(message);
+        List<Addressed> alone = List.of(message);
         long arrival = scheduler.nowNanos() + delay();
         if (arrival < lastArrivalNanos) counts.saw(Situation.MESSAGE_OVERTAKEN);
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
@@ -179,12 +179,12 @@ final class Link {
         }
     }
 
-    private void arriveUnlessCut(List<PeerMessage> messages) {
+    private void arriveUnlessCut(List<Addressed> messages) {
         if (isCut()) counts.saw(Situation.MESSAGE_LOST);
         else arrive(messages);
     }
 
-    private void arrive(List<PeerMessage> messages) {
+    private void arrive(List<Addressed> messages) {
         trace.event(
                 scheduler.nowNanos(),
                 "receives",
@@ -196,17 +196,17 @@ final class Link {
         }
     }
 
-    private List<Object> from(List<PeerMessage> messages) {
+    private List<Object> from(List<Addressed> messages) {
         List<Object> said = new ArrayList<>();
         said.add("from n" + (ends.from() + 1));
         said.addAll(messages);
         return said;
     }
 
-    private long fingerprint(List<PeerMessage> messages) {
+    private long fingerprint(List<Addressed> messages) {
         long sum = ends.from();
         for (int i = 0; i < messages.size(); i++) {
-            PeerMessage message = messages.get(i);
+            PeerMessage message = messages.get(i).message();
             sum = 31 * sum + message.bytes();
             sum = 31 * sum + message.getClass().getSimpleName().hashCode();
         }

@@ -111,6 +111,12 @@ final class LiveMemberships {
         return committed.members().isRemoved(node);
     }
 
+    /** Whether a node is in a membership that may yet count. */
+    boolean mayCount(NodeId node) {
+        return committed.members().find(node).isPresent()
+                || thatCount().stream().anyMatch(members -> members.find(node).isPresent());
+    }
+
     private List<Members> thatCount() {
         List<Members> all = new ArrayList<>();
         for (Seen each : nodes) {

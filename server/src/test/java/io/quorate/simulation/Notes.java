@@ -17,13 +17,17 @@ final class Notes {
                 if (why.contains("disk")) world.saw(Situation.LEADER_RESIGNED_FOR_ITS_DISK);
             }
             case Event.MembersChanged _ -> world.saw(Situation.MEMBERSHIP_IN_FORCE);
-            case Event.HandOverBegan _ -> world.saw(Situation.HAND_OVER_BEGAN);
+            case Event.HandOverBegan _ ->
+                    world.saw(
+                            world.group().isFirst()
+                                    ? Situation.HAND_OVER_BEGAN
+                                    : Situation.GROUP_HANDED_OVER);
             case Event.HandOverFailed _ -> world.saw(Situation.HAND_OVER_FAILED);
             case Event.Removed _ -> world.saw(Situation.TOLD_OF_ITS_REMOVAL);
             case Event.HoleFound _ -> world.saw(Situation.HOLE_FOUND);
             case Event.Mended _ -> {
                 world.saw(Situation.HOLE_MENDED);
-                host.damage().mended();
+                host.damage().mended(world.group());
             }
             case Event.MalformedMessage malformed ->
                     throw new InvariantViolation(host.id() + " was sent nonsense: " + malformed);

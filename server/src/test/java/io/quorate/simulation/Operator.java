@@ -50,11 +50,11 @@ final class Operator {
     void changeMembers() {
         Optional<SimulatedHost> leader = cluster.leader();
         if (leader.isEmpty() || !leader.get().isUp() || leader.get().isPaused()) return;
-        SimulatedProcess process = leader.get().process().orElseThrow();
-        Members members = process.status().engine().members();
+        SimulatedReplica replica = leader.get().replica(world.group()).orElseThrow();
+        Members members = replica.status().engine().members();
         Target now = members.target();
-        SortedSet<NodeId> alarmed = process.soundness().alarmed();
-        if (isAlarmed(now, alarmed) && random.nextInt(4) > 0) {
+        SortedSet<NodeId> alarmed = replica.soundness().alarmed();
+        if (!world.swarm().hasGroups() && isAlarmed(now, alarmed) && random.nextInt(4) > 0) {
             MembershipChange rash = removalOfSound(now, alarmed);
             if (rash.from(members) instanceof MembershipChange.Aim.At(Target target)) {
                 ask(leader.get(), rash, target, alarmed);
@@ -64,7 +64,7 @@ final class Operator {
         Optional<MembershipChange> change = change(members);
         if (change.isEmpty()) return;
         switch (change.get().from(members)) {
-            case MembershipChange.Aim.At(Target target) when cluster.survives(target) ->
+            case MembershipChange.Aim.At(Target target) when cluster.survives(now, target) ->
                     ask(leader.get(), change.get(), target, Set.of());
             case MembershipChange.Aim.At _ -> {}
             case MembershipChange.Aim.Unfit _ ->
@@ -82,8 +82,11 @@ final class Operator {
         world.saw(Situation.CHANGE_ASKED_FOR);
         long fingerprint = change.getClass().getSimpleName().hashCode();
         world.event("asks", leader.index(), fingerprint, change);
+        cluster.caution().asked(change);
         OpenChanges.Open open = cluster.changes().asked(target, leader);
-        leader.ask(new Arrival.Change(change, new Asked(leader, change, open, alarmed)));
+        leader.ask(
+                world.group(),
+                new Arrival.Change(change, new Asked(leader, change, open, alarmed)));
     }
 
     private Optional<MembershipChange> change(Members members) {
@@ -191,12 +194,13 @@ final class Operator {
     void handOver() {
         Optional<SimulatedHost> leader = cluster.leader();
         if (leader.isEmpty() || !leader.get().isUp() || leader.get().isPaused()) return;
-        Members members = leader.get().process().orElseThrow().status().engine().members();
+        Members members =
+                leader.get().replica(world.group()).orElseThrow().status().engine().members();
         Optional<NodeId> to =
                 random.nextBoolean() ? Optional.empty() : Optional.of(any(members.ids()));
         world.saw(Situation.HAND_OVER_ASKED_FOR);
         world.event("hands over", leader.get().index(), to.hashCode(), to);
-        leader.get().ask(new Arrival.Transfer(to, new HandedOver(leader.get())));
+        leader.get().ask(world.group(), new Arrival.Transfer(to, new HandedOver(leader.get())));
     }
 
     /** Waits for a change of the membership. */
@@ -276,7 +280,7 @@ final class Operator {
     }
 
     private void turnOffNow(NodeId removed) {
-        if (!world.invariants().memberships().isCommittedAsRemoved(removed)) {
+        if (!cluster.caution().hasLeftAllGroups(removed)) {
             turnOff(removed);
             return;
         }

@@ -22,12 +22,16 @@ record Plan(
     /** One seed of this many restores a backup. That doubles its cost. */
     private static final int SEEDS_A_RESTORE = 10;
 
+    /** One seed of this many has two to five groups. */
+    private static final int SEEDS_A_GROUPED = 3;
+
     static Plan of(long seed) {
         var randomness = new Randomness(seed);
-        Swarm swarm = Swarm.draw(randomness.of("swarm"));
+        int groups = seed % SEEDS_A_GROUPED == 0 ? randomness.of("groups").nextInt(2, 6) : 1;
+        Swarm swarm = Swarm.draw(randomness.of("swarm"), groups);
         SplittableRandom random = randomness.of("plan");
         OptionalInt backup =
-                random.nextInt(SEEDS_A_RESTORE) == 0
+                random.nextInt(SEEDS_A_RESTORE) == 0 && !swarm.hasGroups()
                         ? OptionalInt.of(random.nextInt(swarm.operationsMin()))
                         : OptionalInt.empty();
         return new Plan(randomness, swarm, Suspensions.Kind.draw(random, swarm), backup, Set.of());

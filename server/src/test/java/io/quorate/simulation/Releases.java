@@ -30,8 +30,9 @@ final class Releases {
     /** The highest version that a host understands now. */
     static int understoodBy(int host, World world) {
         boolean isRestored = world.ledger().gap().epoch() > 0;
-        if (isRestored || world.randomness().of("upgrade").nextBoolean())
-            return ClusterVersion.NEWEST;
+        if (isRestored
+                || world.swarm().hasGroups()
+                || world.randomness().of("upgrade").nextBoolean()) return ClusterVersion.NEWEST;
         SplittableRandom random = world.randomness().of("upgrade", host);
         return world.nowNanos() < random.nextLong(UPGRADED_NANOS_MAX)
                 ? ClusterVersion.FIRST

@@ -3,6 +3,7 @@ package io.quorate.simulation;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.raft.RaftMessage;
 
 import java.util.List;
@@ -29,6 +30,7 @@ final class Rendering {
                             + append.heldByAll()
                             + "]";
             case Effect.Persist persist -> "Persist[" + persist.ticket() + records(persist) + "]";
+            case Addressed(GroupId group, var message) -> "g" + group.value() + " " + of(message);
             case List<?> several -> several(several);
             default -> detail.toString();
         };

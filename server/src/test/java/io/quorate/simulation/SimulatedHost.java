@@ -4,7 +4,6 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalNewer;
@@ -42,6 +41,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     private final NodeId id;
     private final int index;
     private final Members firstMembers;
+    private final Groups groups;
     private final World world;
     private final SplittableRandom random;
     private final NodeClock clock;
@@ -62,12 +62,13 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     private int fuse = NEVER;
     private double slowness = 1;
 
-    SimulatedHost(NodeId id, List<NodeId> ids, Members firstMembers, World world) {
+    SimulatedHost(NodeId id, List<NodeId> ids, Members firstMembers, Groups groups) {
         this.id = id;
         this.ids = ids;
         this.index = ids.indexOf(id);
         this.firstMembers = firstMembers;
-        this.world = world;
+        this.groups = groups;
+        world = groups.first().world();
         random = world.randomness().of("host", index);
         storage = new SimulatedStorage(world, random.split());
         ties = SimulatedTies.first(index);
@@ -142,6 +143,10 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         return process;
     }
 
+    Optional<SimulatedReplica> replica(GroupId group) {
+        return process.flatMap(its -> its.hosting().find(group));
+    }
+
     /** Starts a process, unless there is one or the node is lost. */
     void start() {
         if (process.isPresent() || isRetired || (isLost && !ties.isSecond())) return;
@@ -152,7 +157,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         network.closeAllOf(index);
         hangUp();
         try {
-            var born = new SimulatedProcess(this, world);
+            var born = new SimulatedProcess(this, groups);
             process = Optional.of(born);
             isListening = false;
             world.event("starts", index, life, "life " + life);
@@ -207,7 +212,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         process = Optional.empty();
         isListening = false;
         fuse = NEVER;
-        world.invariants().ended(index);
+        for (SimulatedGroup group : groups.all()) group.world().invariants().ended(index);
         if (isPowerLost) storage.losePower();
         else storage.endProcess();
     }
@@ -326,11 +331,6 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         return (long) (nanos * slowness);
     }
 
-    /** What an operator asked for and nobody has heard of yet is lost. */
-    void forgetChanges() {
-        process.ifPresent(SimulatedProcess::forgetChanges);
-    }
-
     /** Everything that can be made good is; a node that is not lost runs. */
     void heal() {
         slow(1);
@@ -341,12 +341,12 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         start();
     }
 
-    void send(NodeId to, List<PeerMessage> messages) {
-        network.send(GroupId.FIRST, index, ids.indexOf(to), messages);
+    void send(NodeId to, List<Addressed> messages) {
+        network.send(index, ids.indexOf(to), messages);
     }
 
     @Override
-    public void received(int from, PeerMessage message) {
+    public void received(int from, Addressed message) {
         if (!isUp()) return;
         int version = Releases.understoodBy(from, world);
         process.get().hear(ids.get(from), network.incarnation(from), version, message);
@@ -369,27 +369,20 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
 
     @Override
     public void closed(int from) {
-        if (isUp()) process.get().post(new Arrival.PeerClosed(ids.get(from)));
+        if (isUp()) process.get().postAll(new Arrival.PeerClosed(ids.get(from)));
     }
 
     /** A client asks for something. Answers whether somebody listens. */
-    boolean request(Caller caller, Supplier<Arrival.Request> request) {
+    boolean request(GroupId group, Caller caller, Supplier<Arrival.Request> request) {
         if (!isUp()) return false;
         callers.add(caller);
-        take(process.get(), request);
+        process.get().take(group, request);
         return true;
     }
 
-    /** A process that does not run answers nothing, not even that it has too much to do. */
-    private void take(SimulatedProcess asked, Supplier<Arrival.Request> request) {
-        if (process.isEmpty() || process.get() != asked) return;
-        if (isPaused) whenResumed(() -> take(asked, request));
-        else asked.request(request.get());
-    }
-
     /** An operator asks for something; if nobody listens it is lost. */
-    void ask(Arrival.Request request) {
-        if (isUp()) process.get().request(request);
+    void ask(GroupId group, Arrival.Request request) {
+        if (isUp()) process.get().request(group, request);
     }
 
     /** A caller has its answer, or waits no more. */

@@ -12,6 +12,7 @@ import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalWork;
 import io.quorate.replica.journal.JournalWork.Post;
 import io.quorate.replica.journal.Spare;
+import io.quorate.replica.node.Mailboxes;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -34,10 +35,10 @@ final class SimulatedJournal implements Durability, JournalAnswers {
         /** Does a step of the actor after a time, if the process lives then and is not paused. */
         void later(long nanos, DiskStep step);
 
-        void post(Arrival arrival);
+        Mailboxes mailboxes();
 
         /** Everything up to a ticket is durable, and nobody was told yet. */
-        void durable(long ticket);
+        void durable(GroupId group, long ticket);
 
         /** The journal goes on in another segment. */
         void rolled();
@@ -146,18 +147,18 @@ final class SimulatedJournal implements Durability, JournalAnswers {
 
     @Override
     public void persisted(GroupId group, long ticket) {
-        host.durable(ticket);
-        host.post(new Arrival.Persisted(ticket));
+        host.durable(group, ticket);
+        host.mailboxes().post(group, new Arrival.Persisted(ticket));
     }
 
     @Override
     public void fetched(GroupId group, long ticket, List<Entry> entries) {
-        host.post(new Arrival.Fetched(ticket, entries));
+        host.mailboxes().post(group, new Arrival.Fetched(ticket, entries));
     }
 
     @Override
     public void room(boolean hasRoom) {
-        host.post(new Arrival.JournalRoom(hasRoom));
+        host.mailboxes().postAll(new Arrival.JournalRoom(hasRoom));
     }
 
     /** The thread that prepares segments, as an actor. */

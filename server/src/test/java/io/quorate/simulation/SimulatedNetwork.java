@@ -1,8 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.PeerMessage;
-
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -14,7 +11,7 @@ final class SimulatedNetwork {
     interface Receiver {
 
         /** A message came. */
-        void received(int from, PeerMessage message);
+        void received(int from, Addressed message);
 
         /** The connection on which a peer sends was closed. */
         void closed(int from);
@@ -93,8 +90,11 @@ final class SimulatedNetwork {
     }
 
     /** Takes what a turn sends to one peer. */
-    void send(GroupId group, int from, int to, List<PeerMessage> messages) {
-        codec.check(group, messages);
+    void send(int from, int to, List<Addressed> messages) {
+        codec.check(messages);
+        if (!messages.getFirst().group().equals(messages.getLast().group())) {
+            counts.saw(Situation.GROUPS_SHARED_A_FRAME);
+        }
         link(from, to).send(messages);
     }
 

@@ -1,16 +1,13 @@
 package io.quorate.simulation;
 
-import io.quorate.core.Bytes;
-import io.quorate.core.command.Digest;
-import io.quorate.core.store.Family;
-import io.quorate.core.store.MemoryStore;
-import io.quorate.core.store.Store;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.MemoryDisk;
-import io.quorate.replica.snapshot.MemoryStates;
-import io.quorate.replica.snapshot.StateShelf;
 
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** A node's disk with the journal and the states on it, and how good it is at the moment. */
 final class SimulatedStorage {
@@ -18,17 +15,11 @@ final class SimulatedStorage {
     /** The longest that a force takes, whatever makes it slow. */
     private static final long FORCE_NANOS_MAX = 3_000_000_000L;
 
-    /** The key of what nobody wrote; no digest counts it in META. */
-    private static final Bytes ROT = Bytes.utf8("~rot");
-
     private final World world;
     private final SplittableRandom random;
     private final MemoryDisk disk;
-    private final MemoryStates states;
-    private Optional<StateShelf> live = Optional.empty();
-    private boolean isRotten;
-    private boolean wasRotten;
-    private boolean isStoreStalled;
+    private final Map<GroupId, SimulatedStates> states = new TreeMap<>();
+    private Directory roster = Directory.EMPTY;
     private double slowness = 1;
     private long stalledUntilNanos;
 
@@ -36,7 +27,7 @@ final class SimulatedStorage {
         this.world = world;
         this.random = random;
         disk = new MemoryDisk(random.nextLong());
-        states = new MemoryStates(random.nextLong());
+        states(GroupId.FIRST);
     }
 
     /** Where the journal is. */
@@ -44,62 +35,33 @@ final class SimulatedStorage {
         return disk;
     }
 
-    /** Where the state machine's states are. */
-    MemoryStates states() {
-        return states;
+    /** Where a group's states are. */
+    SimulatedStates states(GroupId group) {
+        return states.computeIfAbsent(group, _ -> new SimulatedStates(random.split()));
     }
 
-    /** A process has opened the states. */
-    void opened(StateShelf shelf) {
-        live = Optional.of(shelf);
-        stallStore(isStoreStalled);
+    /** The directory that the node has stored last. */
+    Directory roster() {
+        return roster;
     }
 
-    /** The store that is in use takes no batches, or takes them again. */
-    void stallStore(boolean isStalled) {
-        isStoreStalled = isStalled;
-        live.ifPresent(shelf -> ((MemoryStore) shelf.live()).stall(isStalled));
+    void store(Directory next) {
+        roster = next;
     }
 
-    /** A row is in the store that nobody wrote, under a key that nobody asks for. */
-    void rot() {
-        live.ifPresent(shelf -> rot(shelf, Family.LATEST));
+    /** Deletes the states of the groups that have ended. */
+    void deleteEnded() {
+        states.keySet().removeIf(roster::hasEnded);
     }
 
-    /** The digest that the next process will find is another; its rows are what they were. */
-    void rotDigest() {
-        live.ifPresent(
-                shelf -> {
-                    rot(shelf, Family.META);
-                    var other = new Digest(random.nextLong(), random.nextLong());
-                    ((MemoryStore) shelf.live()).rot(Family.META, Bytes.utf8("d"), other.encode());
-                });
+    /** The states of any group. */
+    SimulatedStates anyStates() {
+        return List.copyOf(states.values()).get(random.nextInt(states.size()));
     }
 
-    private void rot(StateShelf shelf, Family family) {
-        isRotten = true;
-        wasRotten = true;
-        ((MemoryStore) shelf.live()).rot(family, ROT, Bytes.utf8("nobody wrote this"));
-    }
-
-    /** Whether there ever was rot. */
-    boolean wasRotten() {
-        return wasRotten;
-    }
-
-    /** Whether the store is rotten that is in use, or was last. */
+    /** Whether the store of any group is rotten. */
     boolean isRotten() {
-        live.ifPresent(shelf -> isRotten = isRotten(shelf.live()));
-        return isRotten;
-    }
-
-    private static boolean isRotten(Store store) {
-        return store.get(Family.LATEST, ROT).isPresent() || store.get(Family.META, ROT).isPresent();
-    }
-
-    /** The store flushes, and tells nobody. */
-    void flushStore() {
-        live.ifPresent(StateShelf::flush);
+        return states.values().stream().anyMatch(SimulatedStates::isRotten);
     }
 
     /** Everything takes this many times as long. */
@@ -115,13 +77,13 @@ final class SimulatedStorage {
     /** There is no room for anything more. */
     void fill() {
         disk.capacity(disk.bytes());
-        states.fill(true);
+        states.values().forEach(each -> each.files().fill(true));
     }
 
     /** There is room, and the store takes what comes. */
     void makeRoom() {
         disk.capacity(Long.MAX_VALUE);
-        states.fill(false);
+        states.values().forEach(each -> each.files().fill(false));
     }
 
     /**
@@ -145,15 +107,13 @@ final class SimulatedStorage {
             case EVERYTHING -> {}
         }
         disk.losePower(kept);
-        states.losePower(kept);
-        live = Optional.empty();
+        states.values().forEach(each -> each.losePower(kept));
     }
 
     /** The process ends; what it wrote stays in the page cache, but for the store's memory. */
     void endProcess() {
         disk.endProcess();
-        states.losePower(MemoryDisk.Kept.EVERYTHING);
-        live = Optional.empty();
+        states.values().forEach(each -> each.losePower(MemoryDisk.Kept.EVERYTHING));
     }
 
     /** Nothing is slow, full or about to fail any more. */
@@ -161,10 +121,9 @@ final class SimulatedStorage {
         slow(1);
         stall(0);
         makeRoom();
-        stallStore(false);
         disk.cutPowerAt(Long.MAX_VALUE);
         disk.failForceFrom(Long.MAX_VALUE);
         disk.failWriteFrom(Long.MAX_VALUE);
-        states.cutPowerAt(Long.MAX_VALUE);
+        states.values().forEach(SimulatedStates::heal);
     }
 }

@@ -21,7 +21,6 @@ final class SimulatedTimer {
     private long looksAtNanos = NOT_SET;
     private int restlessTurns;
 
-    /** It is due at first. */
     SimulatedTimer(
             World world,
             NodeClock clock,
@@ -33,10 +32,9 @@ final class SimulatedTimer {
         this.process = process;
         this.random = random;
         this.ring = ring;
-        wakeNanos = clock.at(world.nowNanos());
     }
 
-    boolean isDue() {
+    private boolean isDue() {
         return leftNanos() <= 0;
     }
 
@@ -46,7 +44,7 @@ final class SimulatedTimer {
 
     /** Sets it to a time of the node's clock. */
     void set(long nanos) {
-        wakeNanos = nanos;
+        wakeNanos = Math.max(nanos, clock.at(world.nowNanos()));
         restlessTurns = isDue() ? restlessTurns + 1 : 0;
         InvariantViolation.require(restlessTurns < RESTLESS_TURNS_MAX, "a loop never sleeps");
         look();

@@ -20,7 +20,9 @@ import java.util.Optional;
  */
 final class SimulationTest {
 
-    private static final int SEEDS = 1_000;
+    /** 1,000 with one group, and 500 with several. */
+    private static final int SEEDS = 1_500;
+
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */

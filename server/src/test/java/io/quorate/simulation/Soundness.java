@@ -37,7 +37,9 @@ final class Soundness {
             }
             case DigestEvent.Condemned condemned -> {
                 InvariantViolation.require(
-                        host.storage().wasRotten(), "%s gives up a sound state", host.id());
+                        host.storage().states(world.group()).wasRotten(),
+                        "%s gives up a sound state",
+                        host.id());
                 isCondemned = true;
                 if (!condemned.majority().isEmpty()) world.saw(Situation.ROT_FOUND_BY_THE_OTHERS);
             }

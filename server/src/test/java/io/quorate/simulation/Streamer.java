@@ -78,7 +78,9 @@ final class Streamer {
                     random.nextBoolean()
                             ? new Command.KeepClient(Long.MAX_VALUE)
                             : new Command.Compact(Long.MAX_VALUE);
-            host.ask(new Arrival.Write(CommandCodec.encode(command), this.new Place(sent++)));
+            host.ask(
+                    world.group(),
+                    new Arrival.Write(CommandCodec.encode(command), this.new Place(sent++)));
             if (random.nextInt(3) == 0) send();
             else world.scheduler().after(random.nextLong(gapNanos), this::send);
         }

@@ -100,7 +100,7 @@ final class Suspensions {
     private void wake(SimulatedHost host, long sleptNanos) {
         host.resume();
         long now = world.nowNanos();
-        long revision = host.process().orElseThrow().status().revision();
+        long revision = host.replica(world.group()).orElseThrow().status().revision();
         long newest = answers.highestAnswered();
         if (sleptNanos > timeoutNanos
                 && host.isLeader()
@@ -108,12 +108,13 @@ final class Suspensions {
             world.saw(Situation.LEADER_SLEPT_PAST_ITS_LEASE);
         }
         host.ask(
+                world.group(),
                 new Arrival.Read(
                         Arrival.Level.LINEARIZABLE, atLeast(newest, "linearizable", host)));
         long bound = random.nextLong(sleptNanos / 2);
         long known = answers.highestAnswered(now, bound);
         if (revision < known) world.saw(Situation.NODE_SLEPT_PAST_A_BOUND);
-        host.ask(new Arrival.ReadBounded(bound, atLeast(known, "bounded", host)));
+        host.ask(world.group(), new Arrival.ReadBounded(bound, atLeast(known, "bounded", host)));
     }
 
     private static ReadAnswer atLeast(long revision, String level, SimulatedHost host) {

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
  * bugs show only where another fault does not hide them (swarm testing, Groce et al. 2012).
  *
  * @param size of the cluster
+ * @param groups the most that there are at a time, with group 1
  * @param clients processes, each with its own view of who leads
  * @param sessions callers of each client, each with one operation at a time
  * @param keys that the callers share
@@ -37,6 +38,7 @@ import java.util.SplittableRandom;
  */
 record Swarm(
         int size,
+        int groups,
         int clients,
         int sessions,
         int keys,
@@ -133,23 +135,28 @@ record Swarm(
 
     private static final long MILLISECOND = 1_000_000;
 
+    boolean hasGroups() {
+        return groups > 1;
+    }
+
     /** What the seed draws. */
-    static Swarm draw(SplittableRandom random) {
+    static Swarm draw(SplittableRandom random, int groups) {
         long electionTimeout = Randomness.logarithmic(random, 50, 300) * MILLISECOND;
         long heartbeat = electionTimeout / (3 + random.nextInt(6));
         RaftConfig usual = RaftConfig.defaults().withTimes(electionTimeout, heartbeat);
-        int size = size(random);
+        int size = groups > 1 ? Math.clamp(size(random), Caution.VOTERS_MIN, 5) : size(random);
         Clocks clocks = clocks(random);
         DiskLosses losses = random.nextInt(20) == 0 ? DiskLosses.UNBOUNDED : DiskLosses.SURVIVABLE;
         Map<FaultKind, Long> faults = faults(random, clocks, losses);
-        int clients = 2 + random.nextInt(4);
+        int clients = 2 + random.nextInt(groups > 1 ? 2 : 4);
         int sessions = 1 + random.nextInt(3);
         long chaos = (2_500 + random.nextInt(5_000)) * MILLISECOND;
         int operations = 500 + random.nextInt(100);
         int keys = 1 + random.nextInt(12);
-        long think = chaos * clients * sessions / operations * 3 / (3 + random.nextInt(4));
+        long think = chaos * groups * clients * sessions / operations * 3 / (3 + random.nextInt(4));
         return new Swarm(
                 size,
+                groups,
                 clients,
                 sessions,
                 keys,

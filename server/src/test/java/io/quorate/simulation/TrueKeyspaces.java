@@ -64,6 +64,7 @@ final class TrueKeyspaces {
     }
 
     private final TrueLeases leases;
+    private final TrueDirectory directory = new TrueDirectory();
     private final NavigableMap<Long, Map<Integer, Space>> byRevision = new TreeMap<>();
     private final NavigableMap<Integer, Map<Bytes, Held>> gone = new TreeMap<>();
     private final Map<Integer, List<Change>> changes = new TreeMap<>();
@@ -81,7 +82,10 @@ final class TrueKeyspaces {
     /** Whether a command is about keyspaces, or the keys of one that is not the default one. */
     static boolean areMeant(Command command) {
         return switch (command) {
-            case Command.CreateKeyspace _, Command.AlterKeyspace _, Command.DeleteKeyspace _ ->
+            case Command.CreateKeyspace _,
+                    Command.CreateHome _,
+                    Command.AlterKeyspace _,
+                    Command.DeleteKeyspace _ ->
                     true;
             case Command.Write write -> keyspace(CommandParts.change(write)) != Keyspaces.DEFAULT;
             default -> false;
@@ -125,6 +129,16 @@ final class TrueKeyspaces {
     /** All numbers that were given so far. */
     List<Integer> ever() {
         return ever;
+    }
+
+    TrueDirectory directory() {
+        return directory;
+    }
+
+    /** The group begins with a keyspace. */
+    void found(Keyspace own) {
+        ever.add(own.id());
+        is(0, new Space(own.id(), own.name(), own.createdRevision(), own.limits(), Map.of()));
     }
 
     /** Leaves out some numbers. */
@@ -182,6 +196,12 @@ final class TrueKeyspaces {
     Outcome apply(Command command, LogId id, long time, long revision) {
         return switch (command) {
             case Command.CreateKeyspace create -> create(create, revision + 1);
+            case Command.CreateHome home -> {
+                Outcome outcome = create(home.keyspace(), revision + 1);
+                if (outcome instanceof Outcome.OfKeyspace made)
+                    directory.made(made.keyspace(), home.route());
+                yield outcome;
+            }
             case Command.AlterKeyspace alter -> {
                 Space space = now.get(alter.keyspace());
                 if (space == null) yield unknown(alter.keyspace());
@@ -192,6 +212,7 @@ final class TrueKeyspaces {
                 if (space == null) yield unknown(delete.keyspace());
                 Map<Integer, Space> others = new TreeMap<>(now);
                 others.remove(space.id());
+                directory.deleted(space.id());
                 gone.put(space.id(), new TreeMap<>(space.keys()));
                 become(revision + 1, others);
                 yield new Outcome.OfKeyspace(revision + 1, space.as(Keyspace.Stage.DELETED));

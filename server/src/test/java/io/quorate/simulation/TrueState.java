@@ -12,6 +12,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Query;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.LogId;
 import io.quorate.verify.watch.Change;
 
@@ -38,10 +39,17 @@ final class TrueState {
     private Audience audience;
     private long revision;
     private long time;
+    private long idBase;
     private List<Long> lastWrites = List.of();
 
     TrueState(TrueListener listener, TrueClients.Listener numbered, TrueLeases.Listener leased) {
         audience = new Audience(listener, numbered, leased);
+    }
+
+    /** Begins as the group of a home, which has a range of ids of its own. */
+    void found(Home home) {
+        keyspaces.found(home.keyspace());
+        idBase = (home.group().value() + 1L) << 48;
     }
 
     /** Begins with the commands that a backup contains, and does what a restore does. */
@@ -119,13 +127,14 @@ final class TrueState {
                     timeGoesOn(effect, clock.nanos(), now -> leases.due(now).stream().toList());
             case Command.EndDue due -> timeGoesOn(effect, due.nanos(), leases::allDue);
             case Command.RegisterClient register ->
-                    commands.cameTo(command, clients.register(id.index(), register, time));
+                    commands.cameTo(command, clients.register(idBase + id.index(), register, time));
             case Command.KeepClient keep ->
                     commands.cameTo(command, clients.keep(keep.client(), time));
             case Command.ForgetClient forget ->
                     commands.cameTo(command, clients.forget(forget.client()));
             case Command.GrantLease grant ->
-                    commands.cameTo(command, leases.grant(grant, id.index(), id.term(), time));
+                    commands.cameTo(
+                            command, leases.grant(grant, idBase + id.index(), id.term(), time));
             case Command.KeepLease keep ->
                     commands.cameTo(command, leases.keep(keep.lease(), time));
             case Command.LookAtLease look ->

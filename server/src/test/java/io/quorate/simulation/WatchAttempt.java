@@ -88,7 +88,7 @@ final class WatchAttempt implements SimulatedHost.Caller, ReadAnswer, WatchSink 
     private void arrive() {
         life = host().life();
         if (isGivenUp) return;
-        if (!host().request(this, this::request)) connectionClosed();
+        if (!host().request(link.group(), this, this::request)) connectionClosed();
     }
 
     private Arrival.Request request() {
@@ -101,7 +101,7 @@ final class WatchAttempt implements SimulatedHost.Caller, ReadAnswer, WatchSink 
     public void serve(KeyValueMachine state, Standing standing) {
         host().burn();
         if (isGivenUp) return;
-        var hub = host().process().orElseThrow().watches();
+        var hub = link.replica().orElseThrow().watches();
         watch = hub.open(wish.interest(), wish.from(), wish.progressNanos(), this);
     }
 
@@ -169,7 +169,9 @@ final class WatchAttempt implements SimulatedHost.Caller, ReadAnswer, WatchSink 
 
     private void signal(LongFunction<WatchSignal> what) {
         if (!host().isUp() || host().life() != life || watch.isEmpty()) return;
-        host().process().orElseThrow().post(new Arrival.OfWatch(what.apply(watch.get())));
+        host().process()
+                .orElseThrow()
+                .post(link.group(), new Arrival.OfWatch(what.apply(watch.get())));
     }
 
     private void end(WatchInput<KeyEvent> input) {

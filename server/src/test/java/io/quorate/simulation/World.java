@@ -1,11 +1,14 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.GroupId;
+
 /**
- * What all parts of a run share.
+ * What all parts of a run share, with the checks and the history of one group.
  *
  * @param randomness what the seed says, by component
  */
 record World(
+        GroupId group,
         Swarm swarm,
         Randomness randomness,
         Scheduler scheduler,
@@ -20,7 +23,8 @@ record World(
 
     /** Something happened to a node or client, or to the cluster. */
     void event(String kind, int who, long fingerprint, Object detail) {
-        trace.event(scheduler.nowNanos(), kind, who, fingerprint, detail);
+        String named = group.isFirst() ? kind : kind + " g" + group.value();
+        trace.event(scheduler.nowNanos(), named, who, fingerprint, detail);
     }
 
     void saw(Situation situation) {

@@ -225,12 +225,20 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
      * Returns this object if there is nothing to add.
      */
     public Members withIncarnations(SortedMap<NodeId, Long> met) {
-        if (!members.stream().anyMatch(member -> isNews(member, met))) return this;
+        if (!hasNews(met)) return this;
         List<Member> known = new ArrayList<>(members.size());
         for (Member member : members) {
             known.add(isNews(member, met) ? member.met(met.get(member.id())) : member);
         }
         return new Members(phase, known, removed);
+    }
+
+    /** A loop, because a leader asks in every turn. */
+    private boolean hasNews(SortedMap<NodeId, Long> met) {
+        for (Member member : members) {
+            if (isNews(member, met)) return true;
+        }
+        return false;
     }
 
     private static boolean isNews(Member member, SortedMap<NodeId, Long> met) {

@@ -35,7 +35,7 @@ public final class ByteRate {
         double earned = (nowNanos - refilledNanos) / 1e9 * bytesPerSecond;
         if (earned < 1) return;
         refilledNanos = nowNanos;
-        left = (long) Math.min(left + earned, leftMax);
+        left = (long) Math.min(left + earned, (double) leftMax);
     }
 
     /** Whether nothing may be used now. */

@@ -1,0 +1,61 @@
+package io.quorate.simulation;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Target;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What keeps every group alive in a run with several. Groups follow the cluster's members late, and
+ * by steps of their own. They survive that if at most one node at a time is lost or leaving, and
+ * three voters remain.
+ */
+final class Caution {
+
+    static final int VOTERS_MIN = 3;
+
+    private final Groups groups;
+    private final List<SimulatedHost> hosts;
+    private final Set<NodeId> leaving = new TreeSet<>();
+    private boolean wasAsked;
+
+    Caution(Groups groups, List<SimulatedHost> hosts) {
+        this.groups = groups;
+        this.hosts = hosts;
+    }
+
+    /** The operator asks for a change, which may happen at any later time. */
+    void asked(MembershipChange change) {
+        wasAsked = true;
+        if (change instanceof MembershipChange.Remove(var ids)) leaving.addAll(ids);
+        if (change instanceof MembershipChange.Replace replace) leaving.add(replace.old());
+    }
+
+    /** Whether all groups have the first members, and will keep them. */
+    boolean areMembersFixed() {
+        return !wasAsked;
+    }
+
+    boolean allows(Target now, Target next) {
+        Set<NodeId> gone = now.ids();
+        gone.removeAll(next.ids());
+        return next.voters().size() >= VOTERS_MIN && canDoWithout(gone);
+    }
+
+    boolean canDoWithout(Set<NodeId> nodes) {
+        Set<NodeId> doubtful = new TreeSet<>(nodes);
+        doubtful.addAll(leaving);
+        hosts.stream().filter(SimulatedHost::isLost).forEach(host -> doubtful.add(host.id()));
+        doubtful.removeIf(this::hasLeftAllGroups);
+        return doubtful.size() <= 1;
+    }
+
+    /** Whether it is certain that no group waits for a node any more. */
+    boolean hasLeftAllGroups(NodeId node) {
+        return groups.first().memberships().isCommittedAsRemoved(node)
+                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node));
+    }
+}

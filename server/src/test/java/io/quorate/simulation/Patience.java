@@ -1,0 +1,47 @@
+package io.quorate.simulation;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.replica.ReplicaStatus;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets a run go on until something is true of a group, or the group has ended. Fails if that takes
+ * too long.
+ */
+record Patience(SimulatedGroup group, Cluster cluster) {
+
+    private static final long NANOS_MAX = 60_000_000_000L;
+
+    /** Whether all is well is looked at no more often than this, in events. */
+    private static final int EVENTS_BETWEEN_LOOKS = 32;
+
+    void until(String what, BooleanSupplier isSo) {
+        until(what, isSo, NANOS_MAX);
+    }
+
+    void until(String what, BooleanSupplier isSo, long nanosMax) {
+        Scheduler scheduler = group.world().scheduler();
+        long deadline = scheduler.nowNanos() + nanosMax;
+        while (!group.hasEnded() && !isSo.getAsBoolean()) {
+            for (int i = 0; i < EVENTS_BETWEEN_LOOKS; i++) {
+                if (scheduler.nowNanos() < deadline && scheduler.next()) continue;
+                throw new InvariantViolation(
+                        "never in " + group.id() + ": " + what + "\n" + statuses());
+            }
+        }
+    }
+
+    private String statuses() {
+        var lines = new StringBuilder();
+        for (SimulatedHost host : cluster.hosts()) {
+            Optional<ReplicaStatus> status = host.replica(group.id()).map(SimulatedReplica::status);
+            lines.append(host.id())
+                    .append(host.isLost() ? " lost " : " ")
+                    .append(status.map(Object::toString).orElse("down"))
+                    .append('\n');
+        }
+        return lines.toString();
+    }
+}

@@ -1,0 +1,269 @@
+package io.quorate.simulation;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Usage;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.ChangeId;
+import io.quorate.core.state.DigestScan;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.KeyValueView;
+import io.quorate.core.state.KnownClient;
+import io.quorate.core.state.KnownLease;
+import io.quorate.core.state.RangeCursor;
+import io.quorate.core.store.Store;
+import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.history.HistoryStatus;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** What one group must come to when the faults are over. */
+final class Settling {
+
+    /** Within this a healed majority acknowledges a new write. */
+    private static final long PROGRESS_NANOS_MAX = 20_000_000_000L;
+
+    private static final long PROBE_TIMEOUT_NANOS = 2_000_000_000L;
+
+    private final SimulatedGroup group;
+    private final Cluster cluster;
+    private final World world;
+    private final Answers answers;
+    private final Patience patience;
+    private final Map<Long, Digest> digests = new TreeMap<>();
+    private final Set<NodeId> restful = new TreeSet<>();
+
+    Settling(SimulatedGroup group, Cluster cluster) {
+        this.group = group;
+        this.cluster = cluster;
+        world = group.world();
+        answers = group.answers();
+        patience = new Patience(group, cluster);
+    }
+
+    /** Begins to write, and says whether a write was acknowledged. */
+    BooleanSupplier probe() {
+        var prober = new Prober(group.guest(cluster));
+        prober.next();
+        return prober::isDone;
+    }
+
+    /** A write that begins now is acknowledged soon. */
+    void demandProgress(String who) {
+        patience.until(who + " that makes progress", probe(), PROGRESS_NANOS_MAX);
+    }
+
+    /** All members come to the state of the true history, and nothing is left to do. */
+    void demandRest() {
+        patience.until("an end of all leases and clients", this::isAllOver);
+        patience.until("equal nodes", this::areAllEqual);
+        patience.until("watchers that are shown all", this::areWatchersThrough);
+        patience.until("a past that is removed", this::isAllRemoved);
+        patience.until("an end of all requests", this::areRequestsOver);
+        Members members = group.memberships().committedMembers();
+        requireWhole(host -> members.find(host.id()).isPresent());
+    }
+
+    /** The states of these nodes are right, as far as each has come. */
+    void requireWhole(Predicate<SimulatedHost> isMeant) {
+        if (group.hasEnded()) return;
+        for (SimulatedHost host : cluster.hosts()) {
+            if (holds(host) && !host.isGone() && isMeant.test(host)) requireTrue(host);
+        }
+    }
+
+    private boolean holds(SimulatedHost host) {
+        return host.isUp() && host.replica(world.group()).isPresent();
+    }
+
+    private SimulatedReplica replica(SimulatedHost host) {
+        return host.replica(world.group()).orElseThrow();
+    }
+
+    /** Writes until a write is acknowledged. */
+    private final class Prober {
+
+        private final Caller caller;
+        private boolean isDone;
+
+        Prober(SimulatedClient client) {
+            caller =
+                    new Caller(
+                            client,
+                            world,
+                            answers,
+                            client.number(),
+                            Optional.empty(),
+                            (operation, reply) -> {
+                                if (reply.isPresent()) isDone = true;
+                                else world.scheduler().after(1_000_000, this::next);
+                            });
+        }
+
+        void next() {
+            if (group.hasEnded()) return;
+            Bytes value = Values.of(answers.next(), 0);
+            var wish = new Operation.Wish.Put(Bytes.utf8("probe"), value);
+            caller.call(wish, Optional.empty(), PROBE_TIMEOUT_NANOS);
+        }
+
+        boolean isDone() {
+            return isDone;
+        }
+    }
+
+    private boolean areWatchersThrough() {
+        return group.watchers().areThrough(world.ledger().revisionAt(world.ledger().applied()));
+    }
+
+    /**
+     * Each node has had a moment without a request: nobody waits there for ever. Whoever watches
+     * opens streams to the end, so that it need not be one moment for all.
+     */
+    private boolean areRequestsOver() {
+        for (SimulatedHost host : cluster.hosts()) {
+            boolean hasNone = !holds(host) || replica(host).status().requestsInFlight() == 0;
+            if (hasNone) restful.add(host.id());
+        }
+        return restful.size() == cluster.hosts().size();
+    }
+
+    /** Nobody keeps them any more, so their time comes. */
+    private boolean isAllOver() {
+        TrueState state = world.ledger().state();
+        return state.leases().isEmpty() && state.clients().isEmpty();
+    }
+
+    /**
+     * All members are where history is, with nothing of deleted keyspaces left, and no change of
+     * the membership hangs in the middle.
+     */
+    private boolean areAllEqual() {
+        long last = world.ledger().committed();
+        Members members = world.invariants().memberships().committedMembers();
+        if (members.isJoint()) return false;
+        for (SimulatedHost host : cluster.hosts()) {
+            boolean isMember = members.isEmpty() || members.find(host.id()).isPresent();
+            if (!isMember || host.isGone()) continue;
+            if (!holds(host) || host.storage().states(world.group()).isRotten()) return false;
+            ReplicaStatus status = replica(host).status();
+            if (status.appliedIndex() != last || status.engine().lastIndex() != last) return false;
+            if (replica(host).state().nextDeadline().isPresent()) return false;
+        }
+        return true;
+    }
+
+    /** Nodes that have come as far as each other hold the same, in every row that counts. */
+    private void requireAlike(SimulatedHost host) {
+        KeyValueMachine state = replica(host).state();
+        try (DigestScan scan = state.view().scan()) {
+            while (scan.readOn(Long.MAX_VALUE)) {}
+            Digest other = digests.putIfAbsent(state.applied().index(), scan.digest());
+            InvariantViolation.require(
+                    scan.digest().equals(state.digest())
+                            && (other == null || other.equals(scan.digest())),
+                    "%s holds rows that come to %s, says that they come to %s, and another has %s",
+                    host.id(),
+                    scan.digest(),
+                    state.digest(),
+                    other);
+        }
+    }
+
+    /** Nobody keeps anything of the past that is given up. */
+    private boolean isAllRemoved() {
+        for (SimulatedHost host : cluster.hosts()) {
+            if (!holds(host) || host.isGone()) continue;
+            HistoryStatus history = replica(host).status().history();
+            if (history.removed() < history.compacted()) return false;
+            requireRemoved(host);
+            if (history.rows() > 0) world.saw(Situation.PAST_REMOVED);
+        }
+        return true;
+    }
+
+    private void requireRemoved(SimulatedHost host) {
+        try (KeyValueView view = replica(host).state().view()) {
+            int left = view.forgotten(ChangeId.first(0), 1).rows();
+            InvariantViolation.require(left == 0, "%s says that all is removed", host.id());
+        }
+    }
+
+    /** The node's state is what history makes of it, as far as the node has come. */
+    private void requireTrue(SimulatedHost host) {
+        requireAlike(host);
+        long appliedIndex = replica(host).status().appliedIndex();
+        Map<Bytes, Bytes> held = new TreeMap<>();
+        try (KeyValueView view = replica(host).state().view();
+                RangeCursor cursor = view.range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY)) {
+            for (KeyVersion each : cursor.next(Integer.MAX_VALUE, Integer.MAX_VALUE).versions()) {
+                held.put(each.key(), each.version().value());
+            }
+            long revision = world.ledger().revisionAt(appliedIndex);
+            InvariantViolation.require(
+                    view.revision() == revision
+                            && held.equals(world.ledger().state().keys().allAt(revision)),
+                    "%s holds other keys than history at revision %d",
+                    host.id(),
+                    revision);
+        }
+        requireCounted(host, held);
+        requireKeyspaces(host);
+        if (appliedIndex == world.ledger().applied()) requireTables(host);
+    }
+
+    /** Who has come as far as anybody has the clients and the leases of the one true history. */
+    private void requireTables(SimulatedHost host) {
+        Store store = replica(host).store();
+        TrueState state = world.ledger().state();
+        requireSame(host, "clients", KnownClient.in(store), state.clients().all());
+        requireSame(host, "leases", KnownLease.in(store), state.leases().all());
+    }
+
+    private static void requireSame(
+            SimulatedHost host, String what, Object held, Object ofHistory) {
+        InvariantViolation.require(
+                held.equals(ofHistory),
+                "%s has the %s %s, and not %s",
+                host.id(),
+                what,
+                held,
+                ofHistory);
+    }
+
+    private void requireKeyspaces(SimulatedHost host) {
+        KeyValueMachine state = replica(host).state();
+        var check = new KeyspaceCheck(host.id(), state, world.ledger().state());
+        check.requireTrue();
+        if (state.nextDeadline().isEmpty()) check.requireRemoved();
+    }
+
+    /** What the default keyspace is said to hold is what it holds. */
+    private void requireCounted(SimulatedHost host, Map<Bytes, Bytes> held) {
+        long bytes = 0;
+        for (var each : held.entrySet()) bytes += each.getKey().size() + each.getValue().size();
+        Usage said =
+                host.replica(world.group())
+                        .flatMap(it -> it.state().keyspaces().named(Keyspaces.DEFAULT_NAME))
+                        .map(Keyspace::usage)
+                        .orElseThrow();
+        InvariantViolation.require(
+                said.equals(new Usage(held.size(), bytes)),
+                "%s counts %s, and holds %d keys of %d bytes",
+                host.id(),
+                said,
+                held.size(),
+                bytes);
+    }
+}
