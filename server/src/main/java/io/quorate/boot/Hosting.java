@@ -110,6 +110,7 @@ final class Hosting implements Steward.Host, Holdings {
             Hosted ended = held.remove(group);
             leaving.add(ended);
             CompletableFuture.runAsync(ended::moveOut, node.get().loop()::run).join();
+            node.get().journal().forget(group);
             LOG.info("group={} has ended", group.value());
         }
     }

@@ -5,6 +5,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.node.Mailboxes;
 
 import org.slf4j.Logger;
@@ -46,6 +47,12 @@ final class JournalPosts implements JournalListener {
     @Override
     public void fetched(GroupId group, long ticket, List<Entry> entries) {
         mailboxes.post(group, new Arrival.Fetched(ticket, entries));
+    }
+
+    @Override
+    public void backlog(GroupId group, Backlog backlog) {
+        figures.changed(group);
+        mailboxes.post(group, new Arrival.JournalBacklog(backlog));
     }
 
     @Override

@@ -79,8 +79,9 @@ record Storage(
                 Journal.open(
                         FileDisk.open(directory.journal()),
                         journalLimits(config),
-                        expected(known, directory.knownPeers()));
+                        expected(known, directory.knownPeers(), roster));
         try {
+            journal.enroll(roster.directory());
             var stores = new RocksStores(directory.store(), storeLimits(config), listener);
             StateShelf shelf = StateShelf.open(FileStates.open(directory.store()), stores);
             var state = new KeyValueMachine(shelf.live());
@@ -103,10 +104,11 @@ record Storage(
         }
     }
 
-    /** A node that has met a peer must have had a journal. */
-    private static Expected expected(Optional<Ties> known, KnownPeers met) {
+    /** A node that has met a peer or held a second group must have had a journal. */
+    private static Expected expected(Optional<Ties> known, KnownPeers met, Roster roster) {
         if (known.isPresent()) return new Expected.Journal(known.get().journal());
-        return met.isEmpty() ? new Expected.Anything() : new Expected.Something();
+        boolean isNew = met.isEmpty() && roster.directory().last().isFirst();
+        return isNew ? new Expected.Anything() : new Expected.Something();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.quorate.core.session.Floor;
 import io.quorate.core.state.DigestScan;
 import io.quorate.replica.digest.Scrubbing;
 import io.quorate.replica.history.PageRead;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.snapshot.SnapshotAnswer;
 import io.quorate.replica.watch.WatchSignal;
 
@@ -134,6 +135,12 @@ public sealed interface Arrival {
 
     /** Entries read back from the journal. */
     record Fetched(long ticket, List<Entry> entries) implements Arrival {}
+
+    /**
+     * The resident's entries keep old segments of the node's journal. However little it writes
+     * itself, it has to flush and release them in time.
+     */
+    record JournalBacklog(Backlog backlog) implements Arrival {}
 
     /** Whether the journal has room for new entries. */
     record JournalRoom(boolean hasRoom) implements Arrival {}

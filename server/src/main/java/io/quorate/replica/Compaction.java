@@ -3,6 +3,7 @@ package io.quorate.replica;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.journal.Backlog;
 
 import java.util.function.LongSupplier;
 
@@ -13,6 +14,9 @@ import java.util.function.LongSupplier;
  * keeps everything after the snapshot until the member has caught up, but at most as many bytes as
  * the snapshot has, because another snapshot costs no more than that. If the disk has no room for
  * new entries, it keeps nothing extra.
+ *
+ * <p>All these distances also count what other groups write. So they bound the node's journal, and
+ * what the node replays at a restart.
  */
 final class Compaction {
 
@@ -39,6 +43,7 @@ final class Compaction {
 
     private long appliedBytesSinceFlush;
     private boolean isFlushing;
+    private long overdueIndex;
     private long durableApplied;
     private long releasedByEngine;
     private long releasedToJournal;
@@ -62,7 +67,19 @@ final class Compaction {
     void applied(Entry entry) {
         tail.applied(entry, receivers.snapshotBytes());
         appliedBytesSinceFlush += entry.bytes();
-        if (isFlushing || appliedBytesSinceFlush < limits.flushBytes()) return;
+        if (appliedBytesSinceFlush >= limits.flushBytes() || entry.index() == overdueIndex) flush();
+    }
+
+    /** Gives up the entries that the node's journal has left far behind. */
+    void catchUp(Backlog backlog) {
+        tail.overtaken(backlog, receivers.snapshotBytes());
+        overdueIndex = backlog.indexBehind(limits.flushBytes());
+        if (overdueIndex > durableApplied) flush();
+        release();
+    }
+
+    private void flush() {
+        if (isFlushing) return;
         isFlushing = true;
         appliedBytesSinceFlush = 0;
         flusher.flush();

@@ -1,6 +1,7 @@
 package io.quorate.replica;
 
 import io.quorate.core.engine.Entry;
+import io.quorate.replica.journal.Backlog;
 
 import java.util.ArrayDeque;
 
@@ -39,12 +40,21 @@ final class JournalTail {
         marks.add(new Mark(entry.index(), total));
         for (Mark mark : marks) {
             if (total - mark.total() < tailBytes) break;
-            droppedIndex = mark.index();
+            droppedIndex = Math.max(droppedIndex, mark.index());
         }
-        long keptBytes = Math.max(TAILS_KEPT * tailBytes, snapshotBytes);
-        while (total - marks.peek().total() >= keptBytes) {
-            givenUpIndex = marks.poll().index();
+        while (total - marks.peek().total() >= keptBytes(snapshotBytes)) {
+            givenUpIndex = Math.max(givenUpIndex, marks.poll().index());
         }
+    }
+
+    /** Counts what all groups have written after the entries of this one. */
+    void overtaken(Backlog backlog, long snapshotBytes) {
+        droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));
+        givenUpIndex = Math.max(givenUpIndex, backlog.indexBehind(keptBytes(snapshotBytes)));
+    }
+
+    private long keptBytes(long snapshotBytes) {
+        return Math.max(TAILS_KEPT * tailBytes, snapshotBytes);
     }
 
     /** The last index that lies before the tail; 0 if none is known. */

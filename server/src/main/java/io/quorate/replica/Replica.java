@@ -215,6 +215,7 @@ public final class Replica implements Resident {
                 fitness.room(nowNanos, room.hasRoom());
                 compaction.room(room.hasRoom());
             }
+            case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
             case Arrival.Stop _ -> stop();
         }

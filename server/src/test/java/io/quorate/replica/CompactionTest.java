@@ -8,12 +8,14 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.snapshot.SnapshotLimits;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 class CompactionTest {
 
@@ -93,6 +95,49 @@ class CompactionTest {
     void forWantOfRoomNothingIsKeptForAReceiver() {
         long kept = 400 - releasedWith(receivers(5, 1_000_000), false).getFirst();
         assertTrue(kept < 30, () -> kept + " entries");
+    }
+
+    private static Backlog backlog(long index, long laterMebibytes) {
+        return new Backlog(List.of(new Backlog.Mark(index, laterMebibytes << 20)));
+    }
+
+    @Test
+    void aQuietGroupFlushesAndThenGivesUpItsTailAsOthersWrite() {
+        var flushes = new AtomicInteger();
+        var quiet =
+                new Compaction(
+                        GroupId.FIRST,
+                        releases,
+                        flushes::incrementAndGet,
+                        Limits.defaults(),
+                        NOBODY);
+        quiet.released(3);
+        quiet.catchUp(backlog(7, 63));
+        assertEquals(0, flushes.get());
+        quiet.catchUp(backlog(7, 64));
+        quiet.flushed(new LogId(1, 7));
+        assertEquals(List.of(3L), releases.indexes);
+        quiet.catchUp(backlog(7, 128));
+        assertEquals(List.of(3L, 7L), releases.indexes);
+        assertEquals(1, flushes.get());
+    }
+
+    @Test
+    void aBacklogIsReleasedOnlyAsFarAsItIsDurablyApplied() {
+        compaction.catchUp(backlog(7, 5_000));
+        compaction.flushed(new LogId(1, 5));
+        assertEquals(List.of(5L), releases.indexes);
+    }
+
+    @Test
+    void theEightTailsOfAReceiverCountWhatOthersWrite() {
+        var sending =
+                new Compaction(
+                        GroupId.FIRST, releases, () -> {}, Limits.defaults(), receivers(5, 1));
+        sending.flushed(new LogId(1, 7));
+        sending.catchUp(backlog(7, 1_023));
+        sending.catchUp(backlog(7, 1_024));
+        assertEquals(List.of(5L, 7L), releases.indexes);
     }
 
     @Test

@@ -63,6 +63,7 @@ final class SimulatedHosting implements Steward.Host {
     /** Opens group 1 and the groups of the stored roster. */
     void begin(Journal journal) throws IOException, JournalDamaged {
         host.storage().deleteEnded();
+        journal.enroll(roster());
         hold(world, shelf(GroupId.FIRST), in(journal, GroupId.FIRST, host.firstMembers()));
         for (Home home : roster().homes()) open(home, in(journal, home.group(), founders(home)));
         Set<GroupId> withHoles = new TreeSet<>(held.keySet());
@@ -126,6 +127,7 @@ final class SimulatedHosting implements Steward.Host {
                 group);
         steward.forget(group);
         residents.moveOut(group);
+        process.journal().forget(group);
         held.remove(group);
         host.damage().mended(group);
         world.saw(Situation.GROUP_MOVED_OUT);

@@ -6,6 +6,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Durability;
 import io.quorate.replica.journal.Ahead;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalAnswers;
 import io.quorate.replica.journal.JournalDamaged;
@@ -91,6 +92,10 @@ final class SimulatedJournal implements Durability, JournalAnswers {
         post(new Post.Release(group, index));
     }
 
+    void forget(GroupId group) {
+        post(new Post.Forget(group));
+    }
+
     private void post(Post post) {
         arrivals.add(post);
         wake();
@@ -154,6 +159,11 @@ final class SimulatedJournal implements Durability, JournalAnswers {
     @Override
     public void fetched(GroupId group, long ticket, List<Entry> entries) {
         host.mailboxes().post(group, new Arrival.Fetched(ticket, entries));
+    }
+
+    @Override
+    public void backlog(GroupId group, Backlog backlog) {
+        host.mailboxes().post(group, new Arrival.JournalBacklog(backlog));
     }
 
     @Override

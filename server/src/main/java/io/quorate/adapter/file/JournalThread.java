@@ -76,6 +76,11 @@ public final class JournalThread implements Durability, AutoCloseable {
         post(new Post.Release(group, index));
     }
 
+    /** Drops all records of a group that has ended and has had its last turn. */
+    public void forget(GroupId group) {
+        post(new Post.Forget(group));
+    }
+
     private void post(Post post) {
         if (hasFailed) return;
         arrivals.add(post);

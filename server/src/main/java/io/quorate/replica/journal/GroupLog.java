@@ -20,16 +20,25 @@ import java.util.TreeMap;
  */
 final class GroupLog {
 
-    /** The greatest length of an extent. To find an entry, at most this much has to be read. */
+    /** The most bytes of its own entries in an extent. */
     static final int EXTENT_BYTES = 64 << 10;
+
+    /**
+     * The greatest length of an extent, with the records of other groups in between. To find an
+     * entry, at most this much has to be read.
+     */
+    private static final int SPAN_BYTES = 1 << 20;
 
     private final TreeMap<Long, Extent> extents = new TreeMap<>();
     private Promise promise = Promise.NONE;
     private Optional<Hole> hole;
     private long released;
+    private boolean isRecorded;
 
     /** The last extent, as long as the next entry may join it. */
     private Extent growing;
+
+    private int growingBytes;
 
     /**
      * @param hole what the group may have lost, if nothing else is known of it
@@ -74,6 +83,22 @@ final class GroupLog {
         return extents.size();
     }
 
+    /** The highest held index in each segment, by the segment's number. */
+    Map<Long, Long> lastIndexesBySegment() {
+        var indexes = new TreeMap<Long, Long>();
+        for (Extent extent : extents.values()) indexes.put(extent.segment.number, extent.last);
+        return indexes;
+    }
+
+    /** Whether a batch has a record of the group. */
+    boolean isRecorded() {
+        return isRecorded;
+    }
+
+    void recorded() {
+        isRecorded = true;
+    }
+
     void promised(Promise given) {
         promise = given;
     }
@@ -101,7 +126,9 @@ final class GroupLog {
         if (growing != null
                 && growing.last + 1 == index
                 && growing.segment == segment
-                && to - growing.batchAt <= EXTENT_BYTES) {
+                && growingBytes + to - from <= EXTENT_BYTES
+                && to - growing.batchAt <= SPAN_BYTES) {
+            growingBytes += to - from;
             growing.last = index;
             growing.recordsTo = to;
             return;
@@ -110,6 +137,7 @@ final class GroupLog {
         var extent = new Extent(segment, batchAt, from, to, index, index);
         add(extent);
         growing = extents.lastEntry().getValue() == extent ? extent : null;
+        growingBytes = to - from;
     }
 
     private void giveWayTo(long index) {

@@ -1,12 +1,15 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Hole;
 import io.quorate.core.engine.Promise;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -28,7 +31,10 @@ final class Groups {
     /** The last batch before the hole at which the logs broke off. */
     private Optional<Long> brokenBehind = Optional.empty();
 
-    /** What groups may have lost of which the journal knows nothing else. */
+    /**
+     * What was lost, while the batch is read with which the logs continue. That batch names every
+     * group that the node held. A group that appears later has lost nothing.
+     */
     private Optional<Hole> hole = Optional.empty();
 
     /** The number of the oldest segment that is still needed, according to the records. */
@@ -57,6 +63,50 @@ final class Groups {
     /** The log of a group, which is empty at first. */
     GroupLog of(GroupId group) {
         return logs.computeIfAbsent(group, absent -> new GroupLog(hole));
+    }
+
+    /** The same, but an unknown group stays unknown. */
+    GroupLog peek(GroupId group) {
+        GroupLog log = logs.get(group);
+        return log == null ? new GroupLog(Optional.empty()) : log;
+    }
+
+    /** Holds exactly the groups of a roster. */
+    void enroll(Directory roster) throws JournalDamaged {
+        for (GroupId group : List.copyOf(logs.keySet())) {
+            if (group.compareTo(roster.last()) > 0) throw JournalDamaged.notInRoster(group);
+            if (roster.hasEnded(group)) forget(group);
+        }
+        of(GroupId.FIRST);
+        for (Home home : roster.homes()) of(home.group());
+    }
+
+    void forget(GroupId group) {
+        peek(group).truncateSuffix(0);
+        logs.remove(group);
+    }
+
+    /**
+     * Whether this is a new journal without a record of the group. In a used one, a group that has
+     * just begun may install a snapshot before its first record is durable.
+     */
+    boolean isBlankFor(GroupLog log) {
+        return highestRound == 0 && brokenBehind.isEmpty() && !log.isRecorded();
+    }
+
+    /**
+     * The records that must outlive the earlier segments. They are written at the start of a
+     * segment, and before any deletion. If the logs broke off, they say that the logs continue.
+     */
+    BatchEncoder lastWords(BatchEncoder words, long oldestNeeded) {
+        words.begin();
+        words.oldestSegment(oldestNeeded);
+        brokenBehind.ifPresent(behind -> words.resumed(behind, highestRound));
+        for (Map.Entry<GroupId, GroupLog> group : logs.entrySet()) {
+            words.promise(group.getKey(), group.getValue().promise());
+            words.compactionPoint(group.getKey(), group.getValue().released());
+        }
+        return words;
     }
 
     Map<GroupId, GroupLog> all() {
@@ -112,6 +162,7 @@ final class Groups {
                 if (group == null || group.value() != number) {
                     group = new GroupId(number);
                     log = of(group);
+                    log.recorded();
                 }
                 if (kind == Layout.PROMISE) {
                     log.promised(promise(buffer, body, end + shift));
@@ -131,6 +182,7 @@ final class Groups {
             }
             offset = end;
         }
+        hole = Optional.empty();
     }
 
     /** The end of the record at an offset. Checks that the record is long enough. */

@@ -1,6 +1,7 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -11,10 +12,8 @@ import io.quorate.core.engine.Skipped;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
 
 /**
  * The log on disk of all of a node's groups. Owned by one thread, except for {@link #spares}.
@@ -29,7 +28,7 @@ public final class Journal implements AutoCloseable {
     private final JournalLimits limits;
     private final long identity;
     private final Groups groups;
-    private final Deque<Segment> segments;
+    private final Segments segments;
     private final List<String> holes;
     private final EntryReader reader;
     private final BatchEncoder encoder;
@@ -48,7 +47,7 @@ public final class Journal implements AutoCloseable {
         this.limits = limits;
         this.identity = found.identity();
         this.groups = found.groups();
-        this.segments = new ArrayDeque<>(found.segments());
+        this.segments = new Segments(found.segments());
         this.holes = found.holes();
         this.sequence = found.sequence();
         this.crc = found.crc();
@@ -81,11 +80,8 @@ public final class Journal implements AutoCloseable {
             found = new Recovery.Found(disk.newIdentity(), List.of(), none, 0, 0, List.of());
         }
         var journal = new Journal(disk, limits, found);
-        if (isNew) {
-            journal.roll();
-        } else {
-            journal.current = journal.segments.getLast();
-        }
+        if (isNew) journal.roll();
+        else journal.current = found.segments().getLast();
         return journal;
     }
 
@@ -97,6 +93,16 @@ public final class Journal implements AutoCloseable {
     /** The lost parts, with their positions. */
     public List<String> holes() {
         return holes;
+    }
+
+    /**
+     * Says which groups the node holds, before the first is {@link #recovered}. A hole then counts
+     * for all of them, even if it has taken all records of one. Ended groups are forgotten.
+     *
+     * @throws JournalDamaged if the journal has a group that is newer than the roster
+     */
+    public void enroll(Directory roster) throws JournalDamaged {
+        groups.enroll(roster);
     }
 
     /**
@@ -119,15 +125,17 @@ public final class Journal implements AutoCloseable {
      */
     public Recovered recovered(GroupId group, LogId base) throws IOException, JournalDamaged {
         GroupLog log = groups.of(group);
-        if (sequence == 1 && base.index() > 0) throw JournalDamaged.lost(group, base);
+        boolean isBlank = groups.isBlankFor(log);
+        if (isBlank && base.index() > 0) throw JournalDamaged.lost(group, base);
         if (log.released() > base.index()) {
             throw JournalDamaged.beginsBehind(group, log.released(), base);
         }
         if (groups.brokenBehind().isPresent()) roll();
         boolean follows = log.released() == base.index() || reader.holds(group, log, base);
-        Tail tail = Tail.read(reader, group, log, base.index() + 1, Tail.BYTES_MAX);
+        long share = Tail.BYTES_MAX / groups.all().size();
+        Tail tail = Tail.read(reader, group, log, base.index() + 1, share);
         var firstWord = new Durable.Promised(Promise.NONE);
-        if (sequence == 1) write(List.of(new Append(group, List.of(firstWord))));
+        if (isBlank) write(List.of(new Append(group, List.of(firstWord))));
         return new Recovered(log.promise(), base, tail.entries(), follows)
                 .behind(follows ? tail.skipped() : Skipped.NOTHING)
                 .withHole(log.hole());
@@ -248,7 +256,7 @@ public final class Journal implements AutoCloseable {
             String name = Layout.segmentName(number);
             var segment = new Segment(number, name, next.file, next.bytes);
             next.file.write(0, new SegmentHeader(identity, number, next.bytes).encode());
-            append(segment, lastWords(segments.isEmpty() ? number : segments.getFirst().number));
+            append(segment, groups.lastWords(ownEncoder, segments.oldest()));
             next.file.force();
             disk.rename(next.name, name);
             disk.forceDirectory();
@@ -256,7 +264,7 @@ public final class Journal implements AutoCloseable {
                 current.file.write(current.end, ClosedMark.encode(identity, number));
                 current.file.force();
             }
-            segments.addLast(segment);
+            segments.add(segment);
             current = segment;
         } catch (IOException e) {
             throw failed(e);
@@ -265,25 +273,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * The records that must outlive the earlier segments. They are written at the start of a
-     * segment, and before any deletion. If the logs broke off, they say that the logs continue.
-     */
-    private BatchEncoder lastWords(long oldestSegment) {
-        ownEncoder.begin();
-        ownEncoder.oldestSegment(oldestSegment);
-        groups.brokenBehind()
-                .ifPresent(behind -> ownEncoder.resumed(behind, groups.highestRound()));
-        for (Map.Entry<GroupId, GroupLog> group : groups.all().entrySet()) {
-            ownEncoder.promise(group.getKey(), group.getValue().promise());
-            ownEncoder.compactionPoint(group.getKey(), group.getValue().released());
-        }
-        return ownEncoder;
-    }
-
-    /**
-     * Releases a group's entries up to an index. Segments without needed entries are deleted,
-     * beginning with the oldest, and each durably before the next. So a truncation is never lost
-     * before the entries that it truncated.
+     * Releases a group's entries up to an index. Old segments without needed entries are deleted.
      *
      * @param index at most the last that the state machine has durably applied; a lower one than
      *     before has no effect
@@ -294,33 +284,36 @@ public final class Journal implements AutoCloseable {
         deleteWhatIsNotNeeded();
     }
 
-    private void deleteWhatIsNotNeeded() throws IOException {
-        long oldest = oldestNeeded();
-        if (segments.getFirst().number == oldest) return;
+    /** Drops all that an ended group has written. After a restart, {@link #enroll} does that. */
+    public void forget(GroupId group) throws IOException {
+        refuseAfterFailure();
+        groups.forget(group);
+        deleteWhatIsNotNeeded();
+    }
+
+    /** After a loss, all segments are needed, because no copy may exist elsewhere. */
+    void deleteWhatIsNotNeeded() throws IOException {
+        long oldest = segments.oldestInUse();
+        if (segments.oldest() == oldest || !groups.isWhole()) return;
         force();
-        BatchEncoder words = lastWords(oldest);
+        BatchEncoder words = groups.lastWords(ownEncoder, oldest);
         if (!fits(words.bytes())) return;
         try {
             append(current, words);
             current.file.force();
-            while (segments.getFirst().number < oldest) {
-                Segment gone = segments.removeFirst();
-                gone.file.close();
-                disk.delete(gone.name);
-                disk.forceDirectory();
-            }
+            segments.deleteBefore(oldest, disk);
         } catch (IOException e) {
             throw failed(e);
         }
     }
 
-    /** The oldest needed segment. After a loss that is the first: no copy may exist elsewhere. */
-    private long oldestNeeded() {
-        if (!groups.isWhole()) return segments.getFirst().number;
-        for (Segment segment : segments) {
-            if (segment.extents > 0) return segment.number;
-        }
+    /** The number of the segment that takes new batches. */
+    long currentSegment() {
         return current.number;
+    }
+
+    SortedMap<GroupId, Backlog> backlogs() {
+        return segments.backlogs(groups);
     }
 
     /**
@@ -334,24 +327,22 @@ public final class Journal implements AutoCloseable {
     public List<Entry> read(GroupId group, long from, long to, int bytesMax)
             throws IOException, JournalDamaged {
         refuseAfterFailure();
-        return reader.readWithoutGap(group, groups.of(group), from, to, bytesMax);
+        return reader.readWithoutGap(group, groups.peek(group), from, to, bytesMax);
     }
 
     /** The first held index, or one past the last if there is none. */
     public long firstIndex(GroupId group) {
-        return groups.of(group).firstIndex();
+        return groups.peek(group).firstIndex();
     }
 
     /** The last held index, or the last released one if there is none. */
     public long lastIndex(GroupId group) {
-        return groups.of(group).lastIndex();
+        return groups.peek(group).lastIndex();
     }
 
     /** The size of the segments on disk. */
     public long bytes() {
-        long bytes = 0;
-        for (Segment segment : segments) bytes += segment.bytes;
-        return bytes;
+        return segments.bytes();
     }
 
     /** The limits of this journal. */
@@ -394,7 +385,7 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() throws IOException {
         hasFailed = true;
-        for (Segment segment : segments) segment.file.close();
+        segments.close();
         if (spare != null) spare.file.close();
     }
 }

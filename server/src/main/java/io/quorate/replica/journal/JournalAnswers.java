@@ -17,6 +17,9 @@ public interface JournalAnswers {
     /** The answer to a fetch; empty if the first entry wanted is not held. */
     void fetched(GroupId group, long ticket, List<Entry> entries);
 
+    /** A group has entries in full segments. Told at a start, and again with each new segment. */
+    void backlog(GroupId group, Backlog backlog);
+
     /** Reports a change in whether the next segment could be prepared. At first there is room. */
     void room(boolean hasRoom);
 }

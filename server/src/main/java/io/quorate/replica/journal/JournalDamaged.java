@@ -44,6 +44,14 @@ public final class JournalDamaged extends Exception {
                 "it is missing, and with it the votes and entries that this node has acknowledged");
     }
 
+    /** The node would begin the group anew, and vote twice. */
+    static JournalDamaged notInRoster(GroupId group) {
+        return because(
+                "it has records of group "
+                        + group.value()
+                        + ", so the file 'roster' is missing or too old");
+    }
+
     /** Another journal is in its place. */
     static JournalDamaged foreign(long found, long expected) {
         return because(

@@ -30,9 +30,10 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
 
     /**
      * The room at the end of each segment for the journal's own records, in bytes. With it, old
-     * segments can be released even if the disk is too full for a new one.
+     * segments can be released even if the disk is too full for a new one: some twenty times with
+     * the most groups and the longest names.
      */
     int reserveBytes() {
-        return Math.min(64 << 10, segmentBytes / 8);
+        return Math.min(256 << 10, segmentBytes / 8);
     }
 }

@@ -36,6 +36,9 @@ public final class JournalWork {
 
         /** Release entries up to an index. */
         record Release(GroupId group, long index) implements Post {}
+
+        /** Drop all of a group that the durable roster no longer has. This is its last request. */
+        record Forget(GroupId group) implements Post {}
     }
 
     /**
@@ -54,6 +57,7 @@ public final class JournalWork {
     private final ArrayDeque<Post.Fetch> fetches = new ArrayDeque<>();
     private final List<Append> batch = new ArrayList<>();
     private final TreeMap<GroupId, Long> tickets = new TreeMap<>();
+    private long remindedInSegment;
     private boolean isSpareWanted;
     private boolean hasRoom = true;
 
@@ -76,6 +80,10 @@ public final class JournalWork {
             }
             case Post.Fetch fetch -> fetches.add(fetch);
             case Post.Release release -> journal.release(release.group(), release.index());
+            case Post.Forget(GroupId ended) -> {
+                persists.removeIf(persist -> persist.group().equals(ended));
+                journal.forget(ended);
+            }
         }
     }
 
@@ -97,12 +105,13 @@ public final class JournalWork {
     }
 
     /**
-     * Stages the waiting records, as far as they fit into one batch. They stay in the queue until
-     * they are durable. If there is no room, they are staged again later.
+     * Stages the waiting records, as far as they fit into one batch. If there is no room, they are
+     * staged again later.
      *
      * @return what has to be forced; empty if nothing waits or there is no room
      */
     public Optional<Staged> stage() throws IOException {
+        remind();
         long bytes = gather();
         if (batch.isEmpty() || !journal.hasRoomFor(bytes)) return Optional.empty();
         try {
@@ -110,7 +119,16 @@ public final class JournalWork {
         } catch (DiskFull noRoom) {
             return Optional.empty();
         }
+        for (int i = batch.size(); i > 0; i--) persists.poll();
         return Optional.of(new Staged(batch.size(), bytes));
+    }
+
+    /** Once for each segment, asks the groups for the older ones. */
+    private void remind() throws IOException {
+        if (remindedInSegment == journal.currentSegment()) return;
+        remindedInSegment = journal.currentSegment();
+        journal.deleteWhatIsNotNeeded();
+        journal.backlogs().forEach(answers::backlog);
     }
 
     /** Collects the next batch. Returns its size. */
@@ -131,7 +149,6 @@ public final class JournalWork {
     /** Makes the staged batch durable, and answers its requests. */
     public void force() throws IOException {
         journal.force();
-        for (int i = batch.size(); i > 0; i--) persists.remove();
         for (Map.Entry<GroupId, Long> last : tickets.entrySet()) {
             answers.persisted(last.getKey(), last.getValue());
         }

@@ -16,7 +16,7 @@ import java.util.List;
  */
 record Tail(Skipped skipped, List<Entry> entries) {
 
-    /** The limit on the entries' bytes; a single entry may be larger. */
+    /** The limit on the entries' bytes, for all groups together; a single entry may be larger. */
     static final long BYTES_MAX = 32L << 20;
 
     private static final int READ_BYTES = 4 << 20;

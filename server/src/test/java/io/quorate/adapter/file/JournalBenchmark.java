@@ -6,6 +6,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Append;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
 
@@ -135,6 +136,9 @@ final class JournalBenchmark {
 
         @Override
         public void fetched(GroupId group, long ticket, List<Entry> entries) {}
+
+        @Override
+        public void backlog(GroupId group, Backlog backlog) {}
 
         @Override
         public void room(boolean hasRoom) {}

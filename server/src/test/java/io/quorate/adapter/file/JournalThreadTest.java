@@ -12,6 +12,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
@@ -60,6 +61,9 @@ class JournalThreadTest {
         public void fetched(GroupId group, long ticket, List<Entry> entries) {
             told.add(new Told.Fetched(group, ticket, entries));
         }
+
+        @Override
+        public void backlog(GroupId group, Backlog backlog) {}
 
         @Override
         public void room(boolean hasRoom) {

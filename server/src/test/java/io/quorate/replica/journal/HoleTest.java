@@ -75,6 +75,47 @@ class HoleTest {
     }
 
     @Test
+    void aGroupThatLostAllItsRecordsHasTheHoleUntilItHasMendedIt() throws Exception {
+        write(promise(1));
+        writeAs(G2, promise(9));
+        write(written(1, 1, 1));
+        lose(1);
+        try (Journal interrupted = Journal.open(disk, SMALL)) {
+            interrupted.enroll(Rosters.upTo(2));
+            interrupted.recovered(G1, LogId.NONE);
+        }
+        write(new Durable.Mended());
+        for (int i = 10; i < 120; i++) write(promise(i));
+        assertEquals(Optional.of(new Hole(9)), holeOf(G2));
+        writeAs(G2, new Durable.Mended());
+        assertEquals(Optional.empty(), holeOf(G2));
+    }
+
+    @Test
+    void aGroupThatBeginsAfterAHoleHasLostNothing() throws Exception {
+        write(promise(1), written(1, 1, 3), written(1, 4, 6));
+        lose(1);
+        recovered();
+        assertEquals(Optional.empty(), holeOf(G2));
+        writeAs(G2, promise(1));
+        assertEquals(Optional.empty(), holeOf(G2));
+    }
+
+    private void writeAs(GroupId group, Durable record) throws Exception {
+        try (Journal journal = Journal.open(disk, SMALL)) {
+            journal.write(List.of(new Append(group, List.of(record))));
+        }
+    }
+
+    private Optional<Hole> holeOf(GroupId group) throws Exception {
+        try (Journal journal = Journal.open(disk, SMALL)) {
+            journal.enroll(Rosters.upTo(group.value()));
+            journal.recovered(G1, LogId.NONE);
+            return journal.recovered(group, LogId.NONE).hole();
+        }
+    }
+
+    @Test
     void theLogGoesOnFromBeforeTheHoleAndStaysMendingUntilItSaysOtherwise() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);

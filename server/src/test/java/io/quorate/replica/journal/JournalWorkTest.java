@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What is done of what waits, and in which order, step by step. */
 class JournalWorkTest {
@@ -30,6 +32,7 @@ class JournalWorkTest {
     private final Journal journal;
     private final Preparing ahead = new Preparing();
     private final List<String> told = new ArrayList<>();
+    private final Map<GroupId, Backlog> backlogs = new TreeMap<>();
     private final JournalWork work;
 
     JournalWorkTest() throws Exception {
@@ -76,6 +79,11 @@ class JournalWorkTest {
         @Override
         public void fetched(GroupId group, long ticket, List<Entry> entries) {
             told.add(group + " fetched " + ticket + ": " + entries.size());
+        }
+
+        @Override
+        public void backlog(GroupId group, Backlog backlog) {
+            backlogs.put(group, backlog);
         }
 
         @Override
@@ -191,6 +199,40 @@ class JournalWorkTest {
         assertTrue(work.stage().isPresent());
         work.force();
         assertEquals(List.of(G1 + " fetched 9: 1", "room", G1 + " durable to " + written), told);
+    }
+
+    @Test
+    void aQuietGroupHearsHowMuchItsLastEntryKeeps() throws Exception {
+        work.take(persist(G2, 1, 1, 10));
+        writeAndReleaseUpToSegment(4);
+        assertEquals(4L * SMALL.segmentBytes(), journal.bytes());
+        assertEquals(List.of(G2), List.copyOf(backlogs.keySet()));
+        assertEquals(1, backlogs.get(G2).indexBehind(2L * SMALL.segmentBytes()));
+        assertEquals(0, backlogs.get(G2).indexBehind(3L * SMALL.segmentBytes()));
+        work.take(new Post.Release(G2, 1));
+        assertEquals(SMALL.segmentBytes(), journal.bytes());
+    }
+
+    @Test
+    void anEndedGroupKeepsNoSegmentAndWritesNothingMore() throws Exception {
+        work.take(persist(G2, 1, 1, 10));
+        writeAndReleaseUpToSegment(3);
+        work.take(persist(G2, 2, 2, 10));
+        work.take(new Post.Forget(G2));
+        assertEquals(Optional.empty(), work.stage());
+        assertEquals(SMALL.segmentBytes(), journal.bytes());
+    }
+
+    private void writeAndReleaseUpToSegment(int number) throws Exception {
+        for (int i = 1; journal.currentSegment() < number; i++) {
+            if (!journal.hasSpare()) ahead.prepare();
+            work.lookAhead();
+            work.take(persist(G1, i, i, 1_000));
+            while (work.stage().isPresent()) {
+                work.force();
+                work.take(new Post.Release(G1, i));
+            }
+        }
     }
 
     /** Posts until nothing can be staged any more; how many were posted. */

@@ -1,0 +1,82 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.engine.GroupId;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The open segments of a journal, oldest first. All but the last are full. */
+final class Segments {
+
+    private final ArrayDeque<Segment> open;
+
+    Segments(List<Segment> found) {
+        this.open = new ArrayDeque<>(found);
+    }
+
+    void add(Segment next) {
+        open.addLast(next);
+    }
+
+    /** The number of the oldest. A new journal begins with 1. */
+    long oldest() {
+        return open.isEmpty() ? 1 : open.getFirst().number;
+    }
+
+    /** The number of the oldest that has a needed entry, or else of the last. */
+    long oldestInUse() {
+        for (Segment segment : open) {
+            if (segment.extents > 0) return segment.number;
+        }
+        return open.getLast().number;
+    }
+
+    /**
+     * Deletes the oldest first, and each durably before the next. So a truncation is never lost
+     * before the entries that it truncated.
+     */
+    void deleteBefore(long number, Disk disk) throws IOException {
+        while (oldest() < number) {
+            Segment gone = open.removeFirst();
+            gone.file.close();
+            disk.delete(gone.name);
+            disk.forceDirectory();
+        }
+    }
+
+    /** The backlog of each group that has one. */
+    SortedMap<GroupId, Backlog> backlogs(Groups groups) {
+        var backlogs = new TreeMap<GroupId, Backlog>();
+        groups.all().forEach((group, log) -> backlogs.put(group, backlog(log)));
+        backlogs.values().removeIf(backlog -> backlog.marks().isEmpty());
+        return backlogs;
+    }
+
+    private Backlog backlog(GroupLog log) {
+        Map<Long, Long> lastIndexes = log.lastIndexesBySegment();
+        List<Backlog.Mark> marks = new ArrayList<>();
+        long laterBytes = 0;
+        for (Segment segment : open.reversed()) {
+            Long index = lastIndexes.get(segment.number);
+            if (index != null && laterBytes > 0) marks.add(new Backlog.Mark(index, laterBytes));
+            laterBytes += segment == open.getLast() ? segment.end : segment.bytes;
+        }
+        return new Backlog(marks);
+    }
+
+    /** Their size on the disk. */
+    long bytes() {
+        long bytes = 0;
+        for (Segment segment : open) bytes += segment.bytes;
+        return bytes;
+    }
+
+    void close() throws IOException {
+        for (Segment segment : open) segment.file.close();
+    }
+}
