@@ -49,6 +49,7 @@ class ClientApiIT {
             CallKind.SLOW_LOCAL_READ Failure.new Failure.receipt Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt PipelineEffect$Finish
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
+            Routing.forAnotherGroup
             Routing.isHandedOn Routing.learnMembers Routing.met Routing.missesMember Routing.new
             Tenure.againNanos WatchInput$Refused.clusterId WatchInput$Refused.new
             WatchMachine.clusterId

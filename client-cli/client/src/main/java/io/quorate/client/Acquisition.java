@@ -167,7 +167,8 @@ final class Acquisition {
         long left = endsNanos.isEmpty() ? CALL_NANOS : endsNanos.getAsLong() - System.nanoTime();
         long waitMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(Math.min(left, CALL_NANOS)));
         long limit = TimeUnit.MILLISECONDS.toNanos(waitMs) + client.options().timeoutNanos();
-        CompletableFuture<PlaceResult> asked = asked(client.patient(limit), waitMs);
+        CompletableFuture<PlaceResult> asked =
+                asked(lease.orElseThrow().client().patient(limit), waitMs);
         call = Optional.of(asked);
         Waiting.then(
                 asked,
@@ -219,7 +220,7 @@ final class Acquisition {
      * Asks again if the failure may pass and the lease, and so the place, certainly still exists.
      */
     private void refused(Throwable failure) {
-        boolean mayPass = failure instanceof KvException why && why.mayPass();
+        boolean mayPass = failure instanceof KvException why && why.reason().mayPass();
         boolean goesOn = mayPass && lease.orElseThrow().isCountedOn() && !client.isClosed();
         if (!goesOn || isOutOfPatience()) fail(failure);
         else client.afterwards(PAUSE_NANOS, this::ask);

@@ -17,6 +17,7 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
+import io.quorate.v1.KeyspaceRoute;
 
 import java.util.List;
 
@@ -29,7 +30,7 @@ import java.util.List;
  * @param <R> the response message
  */
 abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
-        implements Undertaking, TimerWheel.Sleeper, Core.Waits {
+        implements Undertaking, TimerWheel.Sleeper, Group.Waits {
 
     private static final Input STARTED = new Input.Started();
     private static final Input CANCELLED = new Input.Cancelled();
@@ -47,6 +48,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
                     LeaderHint.NONE);
 
     private final Core core;
+    private final Group group;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
     private final CallMachine machine;
@@ -59,8 +61,9 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private boolean leftAtOnce;
     private boolean waits;
 
-    Call(Core core, MethodDescriptor<Q, R> method, Q request, CallMachine machine) {
-        this.core = core;
+    Call(Group group, MethodDescriptor<Q, R> method, Q request, CallMachine machine) {
+        this.core = group.core();
+        this.group = group;
         this.method = method;
         this.request = request;
         this.machine = machine;
@@ -143,10 +146,10 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         } else if (effect instanceof Effect.Abandon) {
             abandon();
         } else if (effect instanceof Effect.Wait) {
-            core.waiting().add(this);
+            group.waiting().add(this);
             waits = true;
         } else if (effect instanceof Effect.WakeWaiting) {
-            core.wakeWaiting();
+            group.wakeWaiting();
         } else if (effect instanceof Effect.Succeed) {
             if (!isUpkeep) core.callEnded();
             succeeded();
@@ -169,7 +172,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         leftAtOnce = link.isReady(nowNanos);
         watch = leftAtOnce ? null : new Link.StreamWatch();
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
-        Metadata headers = core.leadersHeaders(nowNanos);
+        Metadata headers = group.leadersHeaders(nowNanos);
         if (callerContext.equals(Context.current())) send(link, options, headers);
         else callerContext.run(() -> send(link, options, headers));
     }
@@ -185,7 +188,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     }
 
     private void waitNoMore() {
-        if (waits) core.waiting().remove(this);
+        if (waits) group.waiting().remove(this);
         waits = false;
     }
 
@@ -204,8 +207,14 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     }
 
     private void closed(Status status, Metadata trailers) {
-        Input input = status.isOk() ? ended() : Refusals.read(status, trailers, sent());
+        Input input =
+                status.isOk() ? ended() : Refusals.read(status, trailers, sent(), this::routed);
         step(System.nanoTime(), input);
+    }
+
+    /** The attempt was refused, because its keyspace lives in another group. */
+    void routed(KeyspaceRoute route) {
+        core.routes().learn(route);
     }
 
     final Core core() {

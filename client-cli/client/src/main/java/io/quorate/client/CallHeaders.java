@@ -2,21 +2,29 @@ package io.quorate.client;
 
 import io.grpc.Metadata;
 import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
 import io.quorate.wire.RedirectHeader;
 
 /**
- * The headers of calls. The usual ones are encoded once for each cluster, and each call gets a
- * copy. Owned by the event loop.
+ * The headers of calls to one group. The usual ones are encoded once for each cluster, and each
+ * call gets a copy. Owned by the event loop.
  */
 final class CallHeaders {
 
+    private final int group;
     private long encodedClusterId;
-    private Metadata direct = encodeDirect(0);
+    private Metadata direct;
 
-    /** The header that names the cluster for which a call is meant, once that is known. */
-    static Metadata of(long clusterId) {
+    CallHeaders(int group) {
+        this.group = group;
+        this.direct = encodeDirect(0);
+    }
+
+    /** The headers that name the group of a call, and its cluster once that is known. */
+    Metadata of(long clusterId) {
         var headers = new Metadata();
         if (clusterId != 0) headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        GroupHeader.addTo(headers, group);
         return headers;
     }
 
@@ -31,7 +39,7 @@ final class CallHeaders {
         return copy;
     }
 
-    private static Metadata encodeDirect(long clusterId) {
+    private Metadata encodeDirect(long clusterId) {
         Metadata headers = of(clusterId);
         RedirectHeader.addTo(headers);
         return headers;

@@ -7,11 +7,9 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
-import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
-import io.quorate.v1.StatusRequest;
-import io.quorate.v1.StatusResponse;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,22 +23,30 @@ final class Calls {
 
     private final Core core;
     private final RequestOptions options;
-    private final Optional<Registration> registration;
-    private final Optional<Pipe> pipeline;
+    private final Optional<Enrolment> enrolment;
+    private final Optional<OrderedPipes> pipeline;
 
     /**
-     * @param registration if present, it numbers each write
+     * Whether all calls go to group 1 and have what they need there, so that none needs routing.
+     */
+    private final boolean isDirect;
+
+    /**
+     * @param enrolment if present, it numbers each write
      * @param pipeline if present, it takes all calls that can go through it
      */
     Calls(
             Core core,
             RequestOptions options,
-            Optional<Registration> registration,
-            Optional<Pipe> pipeline) {
+            Optional<Enrolment> enrolment,
+            Optional<OrderedPipes> pipeline) {
         this.pipeline = pipeline;
         this.core = core;
         this.options = options;
-        this.registration = registration;
+        this.enrolment = enrolment;
+        this.isDirect =
+                options.group().orElse(0) == Groups.FIRST
+                        && (enrolment.isEmpty() || enrolment.get().inFirst().isPresent());
     }
 
     Undertaking put(Bytes key, Bytes value, Completion<? super PutResult> completion) {
@@ -52,7 +58,7 @@ final class Calls {
     }
 
     Undertaking get(Bytes key, Completion<? super GetResult> completion) {
-        return made(readKind(), Verb.GET, Requests.get(options, key), completion);
+        return plain(readKind(), Verb.GET, Requests.get(options, key), completion);
     }
 
     Undertaking delete(Keys keys, Completion<? super DeleteResult> completion) {
@@ -63,61 +69,100 @@ final class Calls {
         return write(Verb.TXN, context -> Requests.txn(context, txn), completion);
     }
 
-    Call<?, ?> range(RangeQuery query, Completion<? super RangeResult> completion) {
+    Undertaking range(RangeQuery query, Completion<? super RangeResult> completion) {
         var gathered = new GatheredRange(counting(KvGrpc.getRangeMethod(), completion));
-        var request = Requests.range(options, query);
-        var call = new RangeCall(core, request, routed(readKind()), gathered);
-        gathered.cancelledBy(call::cancel);
+        var call = pages(query, gathered);
+        gathered.cancelledBy(call::cancelFromOutside);
         return call;
     }
 
     RangePages pages(RangeQuery query, Consumer<Header> seen) {
-        var pages = new RangePages(core, options.timeoutNanos());
+        var pages = new RangePages(options.timeoutNanos());
         pages.begin(pages(query, pages.sink(seen)));
         return pages;
     }
 
     /** Reads a range whose pages a sink takes one by one. */
-    RangeCall pages(RangeQuery query, RangeCall.Sink sink) {
-        return new RangeCall(core, Requests.range(options, query), routed(readKind()), sink);
+    Routed<RangeCall> pages(RangeQuery query, RangeCall.Sink sink) {
+        return ranged(Requests.range(options, query), sink);
     }
 
-    Call<?, ?> count(RangeQuery query, Completion<? super CountResult> completion) {
+    Undertaking count(RangeQuery query, Completion<? super CountResult> completion) {
         var request = Requests.count(options, query);
         var counted = new CountedRange(counting(KvGrpc.getRangeMethod(), completion));
-        return new RangeCall(core, request, routed(readKind()), counted);
+        return ranged(request, counted);
+    }
+
+    private Routed<RangeCall> ranged(RangeRequest request, RangeCall.Sink sink) {
+        return new Routed<>(
+                core,
+                options,
+                Aim.GUESSED,
+                Optional.empty(),
+                leg -> new RangeCall(leg, request, readKind(), sink),
+                sink::failed);
     }
 
     private <Q extends MessageLite, R, T extends Answer> Undertaking write(
             Verb<Q, R, T> verb,
             Function<RequestContext, Q> request,
             Completion<? super T> completion) {
-        RequestContext context = options.context();
-        if (registration.isEmpty()) {
-            return made(CallKind.WRITE, verb, request.apply(context), completion);
+        if (enrolment.isEmpty()) {
+            return plain(CallKind.WRITE, verb, request.apply(options.context()), completion);
         }
-        Registration.Numbered numbered = registration.get().next(context);
-        Q made;
+        if (!isDirect) {
+            var unused = request.apply(options.context()); // throws here, and not on the event loop
+        }
+        Completion<? super T> counting = counting(verb.method(), completion);
+        return routed(
+                Aim.KNOWN,
+                enrolment,
+                leg -> numbered(leg, verb, request, leg.ending(counting)),
+                counting);
+    }
+
+    private <Q extends MessageLite, R, T extends Answer> Undertaking numbered(
+            Leg leg,
+            Verb<Q, R, T> verb,
+            Function<RequestContext, Q> request,
+            Completion<? super T> completion) {
+        Registration.Numbered numbered = leg.registration().orElseThrow().next(options.context());
         try {
-            made = request.apply(numbered.context());
+            Completion<T> ending = numbered.ending(completion);
+            return made(leg, CallKind.WRITE_ONCE, verb, request.apply(numbered.context()), ending);
         } catch (RuntimeException | Error notMade) {
             numbered.drop();
             throw notMade;
         }
-        Completion<T> ending = numbered.ending(completion);
-        return made(CallKind.WRITE_ONCE, verb, made, ending);
+    }
+
+    private <Q extends MessageLite, R, T extends Answer> Undertaking plain(
+            CallKind kind, Verb<Q, R, T> verb, Q request, Completion<? super T> completion) {
+        Completion<? super T> counting = counting(verb.method(), completion);
+        Function<Leg, Undertaking> maker =
+                leg -> made(leg, kind, verb, request, leg.ending(counting));
+        // In a pipeline a read waits for all that a write waits for, so it overtakes none.
+        return pipeline.isPresent()
+                ? routed(Aim.KNOWN, enrolment, maker, counting)
+                : routed(Aim.GUESSED, Optional.empty(), maker, counting);
     }
 
     private <Q extends MessageLite, R, T extends Answer> Undertaking made(
-            CallKind kind, Verb<Q, R, T> verb, Q request, Completion<? super T> completion) {
-        if (pipeline.isEmpty() && !mayShare(request)) {
-            return unary(kind, verb.method(), request, verb.reader(), completion);
+            Leg leg, CallKind kind, Verb<Q, R, T> verb, Q request, Completion<? super T> ending) {
+        long deadline = leg.deadlineNanos();
+        if (pipeline.isPresent()) {
+            return new PipedCall<>(
+                    core, pipeline.get().of(leg), kind, verb, request, deadline, ending);
         }
-        long deadline = System.nanoTime() + options.timeoutNanos();
-        Completion<? super T> counting = counting(verb.method(), completion);
-        return pipeline.isPresent()
-                ? new PipedCall<>(core, pipeline.get(), kind, verb, request, deadline, counting)
-                : new KvCall<>(core, kind, verb, request, deadline, counting);
+        return mayShare(request)
+                ? new KvCall<>(leg.group(), kind, verb, request, deadline, ending)
+                : new UnaryCall<>(
+                        leg.group(),
+                        verb.method(),
+                        request,
+                        leg.machine(kind),
+                        verb.reader(),
+                        ending);
     }
 
     /**
@@ -131,35 +176,102 @@ final class Calls {
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Asks one member for its status. Runs on the event loop. */
-    void askStatus(String address, Waiting.Future<MemberStatus> future) {
-        Optional<Endpoint> endpoint = core.routing().endpointOf(address);
-        if (endpoint.isEmpty()) {
-            future.failed(KvException.invalid("more addresses than " + Routing.ADDRESSES_MAX));
-            return;
-        }
-        long deadline = System.nanoTime() + options.timeoutNanos();
-        var machine = CallMachine.askOne(core.routing(), endpoint.get(), deadline);
-        Function<StatusResponse, MemberStatus> reader = response -> Wire.status(address, response);
-        var method = ClusterGrpc.getStatusMethod();
-        var request = StatusRequest.getDefaultInstance();
-        var counting = counting(method, future);
-        future.begin(new UnaryCall<>(core, method, request, machine, reader, counting));
-    }
-
-    /**
-     * One request with one answer.
-     *
-     * @param kind decides where it goes, and when the client repeats it
-     */
-    <Q extends MessageLite, R, T extends Answer> Call<Q, R> unary(
-            CallKind kind,
+    /** Asks one member, once: about group 1, unless the options name another. */
+    <Q extends MessageLite, R, T extends Answer> Undertaking askOne(
+            String address,
             MethodDescriptor<Q, R> method,
             Q request,
             Function<R, T> reader,
             Completion<? super T> completion) {
         var counting = counting(method, completion);
-        return new UnaryCall<>(core, method, request, routed(kind), reader, counting);
+        Function<Leg, Undertaking> maker =
+                leg -> {
+                    var machine =
+                            CallMachine.askOne(
+                                    leg.group().routing(), endpoint(address), leg.deadlineNanos());
+                    return new UnaryCall<>(leg.group(), method, request, machine, reader, counting);
+                };
+        RequestOptions given = options.withGroup(options.groupOrFirst());
+        return new Routed<>(core, given, Aim.KNOWN, Optional.empty(), maker, counting::failed);
+    }
+
+    private Endpoint endpoint(String address) {
+        return core.routing()
+                .endpointOf(address)
+                .orElseThrow(
+                        () -> KvException.invalid("more addresses than " + Routing.ADDRESSES_MAX));
+    }
+
+    /**
+     * One request with one answer.
+     *
+     * @param kind decides to which member it goes, and when the client repeats it
+     */
+    <Q extends MessageLite, R, T extends Answer> Undertaking unary(
+            Aim aim,
+            CallKind kind,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        Completion<? super T> counting = counting(method, completion);
+        Function<Leg, Undertaking> maker =
+                leg ->
+                        new UnaryCall<>(
+                                leg.group(),
+                                method,
+                                request,
+                                leg.machine(kind),
+                                reader,
+                                leg.ending(counting));
+        return routed(aim, Optional.empty(), maker, counting);
+    }
+
+    /** A request to a given group that may be repeated, however many calls are outstanding. */
+    <Q extends MessageLite, R, T extends Answer> Undertaking upkeep(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        var counting = counting(method, completion);
+        Function<Leg, Undertaking> maker =
+                leg ->
+                        new UnaryCall<>(
+                                        leg.group(),
+                                        method,
+                                        request,
+                                        leg.machine(CallKind.WRITE_ONCE),
+                                        reader,
+                                        counting)
+                                .asUpkeep();
+        return routed(Aim.KNOWN, Optional.empty(), maker, counting);
+    }
+
+    /** Finds the number of the keyspace's group, and has an enrolment register there. */
+    Undertaking reach(Aim aim, Optional<Enrolment> with, Completion<Integer> reached) {
+        return new Routed<>(
+                core,
+                options,
+                aim,
+                with,
+                leg -> new Reached(leg.group(), reached),
+                reached::failed);
+    }
+
+    private record Reached(Group group, Completion<Integer> caller) implements Undertaking {
+
+        @Override
+        public void begin() {
+            group.core().execute(this);
+        }
+
+        @Override
+        public void run() {
+            caller.succeeded(group.number());
+        }
+
+        @Override
+        public void cancelFromOutside() {}
     }
 
     private <T> Completion<? super T> counting(
@@ -167,8 +279,15 @@ final class Calls {
         return core.metrics().counting(method, completion);
     }
 
-    private CallMachine routed(CallKind kind) {
-        return new CallMachine(core.routing(), kind, System.nanoTime() + options.timeoutNanos());
+    private Undertaking routed(
+            Aim aim,
+            Optional<Enrolment> with,
+            Function<Leg, Undertaking> maker,
+            Completion<?> caller) {
+        if (!isDirect) return new Routed<>(core, options, aim, with, maker, caller::failed);
+        long deadline = System.nanoTime() + options.timeoutNanos();
+        return maker.apply(
+                new Leg.Only(core.routes().first(), with.flatMap(Enrolment::inFirst), deadline));
     }
 
     private CallKind readKind() {

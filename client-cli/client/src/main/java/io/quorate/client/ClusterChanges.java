@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
-import io.quorate.client.core.CallMachine;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClusterGrpc;
@@ -31,12 +30,10 @@ import java.util.function.Function;
  */
 public final class ClusterChanges {
 
-    private final Core core;
-    private final RequestOptions options;
+    private final KvClient client;
 
-    ClusterChanges(Core core, RequestOptions options) {
-        this.core = core;
-        this.options = options;
+    ClusterChanges(KvClient client) {
+        this.client = client;
     }
 
     /**
@@ -98,7 +95,7 @@ public final class ClusterChanges {
     }
 
     /**
-     * Makes another voter the leader.
+     * Makes another voter the leader: of group 1, unless {@link KvClient#inGroup} named another.
      *
      * @param to its id; empty for the one whose log is longest
      */
@@ -118,10 +115,6 @@ public final class ClusterChanges {
 
     private <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        long deadline = System.nanoTime() + options.timeoutNanos();
-        var machine = new CallMachine(core.routing(), CallKind.WRITE, deadline);
-        var future = new Waiting.Future<T>();
-        future.begin(new UnaryCall<>(core, method, request, machine, reader, future));
-        return UserFuture.of(core, future);
+        return client.userFuture(client.ask(CallKind.WRITE, method, request, reader));
     }
 }

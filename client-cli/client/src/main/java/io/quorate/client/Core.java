@@ -2,11 +2,9 @@ package io.quorate.client;
 
 import io.grpc.ClientInterceptor;
 import io.grpc.Context;
-import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
@@ -14,11 +12,8 @@ import io.quorate.wire.Address;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -30,35 +25,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * What the calls of one client share: the event loop, the routing, a link to each endpoint, the
- * timers, and the list of calls that wait for a leader. Everything but {@link #execute} and {@link
- * #close} belongs to the event loop.
+ * What the calls of one client share: the event loop, the routes to the groups, a link to each
+ * endpoint, and the timers. Everything but {@link #execute} and {@link #close} belongs to the event
+ * loop.
  */
 final class Core {
 
     /** How long {@link #close} waits until the outstanding calls have ended. */
     private static final long CLOSE_SECONDS_MAX = 2;
 
-    /** How many streams calls of one kind share at most. */
-    private static final int PIPES_MAX = 8;
-
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final Transport transport;
     private final HostNames hostNames;
-    private final CallHeaders headers = new CallHeaders();
+
     private final ClientMetrics metrics;
     private final List<ClientInterceptor> interceptors;
     private final Routing routing;
+    private final Routes routes;
     private final TimerWheel wheel;
     private final CallbackThreads callbackThreads;
     private final Executor callbacks;
     private final EndpointLinks[] links = new EndpointLinks[Routing.ADDRESSES_MAX];
-    private final Map<CallKind, List<Pipe>> pipes = new EnumMap<>(CallKind.class);
-    private final Set<Pipe> pipelines = new LinkedHashSet<>();
-    private final Set<Waits> waiting = new LinkedHashSet<>();
+
+    private final Set<OrderedPipes> pipelines = new LinkedHashSet<>();
+
     private final Set<WatchCall> watches = new LinkedHashSet<>();
-    private final Registrations registrations = new Registrations();
+
     private final HeldLeases heldLeases = new HeldLeases();
     private final Set<String> outOfReach = ConcurrentHashMap.newKeySet();
     private final MemberSearch search = new MemberSearch(this);
@@ -74,13 +67,6 @@ final class Core {
 
         /** All addresses of a name, the best first. */
         List<InetAddress> find(String host) throws UnknownHostException;
-    }
-
-    /** A call that waits until another call has found the leader. */
-    interface Waits {
-
-        /** The leader is found. */
-        void leaderFound();
     }
 
     /**
@@ -105,6 +91,7 @@ final class Core {
         this.routing =
                 new Routing(
                         addresses, new SplittableRandom(System.nanoTime()), Core::leaderChanged);
+        this.routes = new Routes(this, routing);
         var threads = new DefaultThreadFactory("quorate-client", true);
         this.group = new MultiThreadIoEventLoopGroup(1, threads, transport.ioHandler());
         this.loop = group.next();
@@ -206,27 +193,17 @@ final class Core {
         outstanding--;
     }
 
+    Routes routes() {
+        return routes;
+    }
+
+    /** The routing of group 1, which shares its endpoints with all others. */
     Routing routing() {
         return routing;
     }
 
-    /** The client's registrations. May be called from any thread. */
-    Registrations registrations() {
-        return registrations;
-    }
-
-    /** The headers of a call that asks for the leader, unless members hand it on. */
-    Metadata leadersHeaders(long nowNanos) {
-        long clusterId = routing.clusterId();
-        return routing.isHandedOn(nowNanos) ? CallHeaders.of(clusterId) : headers.direct(clusterId);
-    }
-
     TimerWheel wheel() {
         return wheel;
-    }
-
-    Set<Waits> waiting() {
-        return waiting;
     }
 
     /** The current watches. */
@@ -281,28 +258,9 @@ final class Core {
         return batching.isWorthwhile(outstanding);
     }
 
-    /**
-     * The stream that calls of one kind share, so that writes and reads do not wait for each other.
-     * If a stream is stuck, new calls take another one, up to a limit.
-     */
-    Pipe pipe(CallKind kind) {
-        List<Pipe> ofKind = pipes.computeIfAbsent(kind, itsKind -> new ArrayList<>());
-        for (Pipe pipe : ofKind) {
-            if (!pipe.isStuck()) return pipe;
-        }
-        if (ofKind.size() == PIPES_MAX) return ofKind.get(0);
-        var added = new Pipe(this, kind);
-        ofKind.add(added);
-        return added;
-    }
-
     /** The streams of the callers' own pipelines. */
-    Set<Pipe> pipelines() {
+    Set<OrderedPipes> pipelines() {
         return pipelines;
-    }
-
-    void wakeWaiting() {
-        for (Waits each : List.copyOf(waiting)) each.leaderFound();
     }
 
     /**
@@ -317,10 +275,11 @@ final class Core {
                 () -> {
                     for (TimerWheel.Sleeper sleeper : wheel.sleepers()) {
                         if (sleeper instanceof Call<?, ?> call) call.cancel();
+                        if (sleeper instanceof PipedCall<?, ?, ?> call) call.closePipe();
                     }
                     for (WatchCall watch : List.copyOf(watches)) watch.cancel();
-                    pipes.values().forEach(ofKind -> ofKind.forEach(Pipe::close));
-                    List.copyOf(pipelines).forEach(Pipe::close);
+                    routes.close();
+                    List.copyOf(pipelines).forEach(OrderedPipes::close);
                     for (EndpointLinks toOne : links) {
                         if (toOne != null) toOne.close();
                     }

@@ -85,7 +85,7 @@ public final class Elections {
 
     /** The current leader, for the client itself: the future completes on the event loop. */
     CompletableFuture<LeaderResult> current(Bytes name) {
-        String keyspace = client.options().place().getKeyspace();
+        String keyspace = client.options().keyspace();
         var request =
                 LeaderRequest.newBuilder()
                         .setContext(client.options().place())

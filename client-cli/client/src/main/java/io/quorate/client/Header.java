@@ -14,6 +14,7 @@ import java.util.Optional;
  *     cannot be compared
  * @param revision of a write: the revision it made; of a read: the one it reflects
  * @param level the level that a read met; empty for a write
+ * @param group the group to which term and revision belong; those of two groups cannot be compared
  */
 public record Header(
         long clusterId,
@@ -21,10 +22,22 @@ public record Header(
         long term,
         long epoch,
         long revision,
-        Optional<Consistency> level) {
+        Optional<Consistency> level,
+        int group) {
+
+    /** A receipt of group 1. */
+    public Header(
+            long clusterId,
+            String node,
+            long term,
+            long epoch,
+            long revision,
+            Optional<Consistency> level) {
+        this(clusterId, node, term, epoch, revision, level, Groups.FIRST);
+    }
 
     /** Where the answer comes from, for the floors of a session. */
     public Floors.Place place() {
-        return new Floors.Place(clusterId, epoch, revision);
+        return new Floors.Place(clusterId, epoch, revision, group);
     }
 }

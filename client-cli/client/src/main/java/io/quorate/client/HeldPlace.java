@@ -17,7 +17,7 @@ final class HeldPlace implements WatchCall.Sink {
     private final KvClient client;
     private final Fence fence;
     private final KeptLease lease;
-    private Optional<WatchCall> watch = Optional.empty();
+    private Optional<Routed<WatchCall>> watch = Optional.empty();
     private boolean isGone;
 
     private HeldPlace(KvClient client, Fence fence, KeptLease lease) {
@@ -60,7 +60,7 @@ final class HeldPlace implements WatchCall.Sink {
     private void gone() {
         if (isGone) return;
         isGone = true;
-        watch.ifPresent(WatchCall::cancelFromOutside);
+        watch.ifPresent(Routed::cancelFromOutside);
         lease.giveUp("the key that held the lock is gone");
     }
 

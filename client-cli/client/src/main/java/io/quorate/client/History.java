@@ -6,7 +6,10 @@ import io.quorate.v1.HistoryGrpc;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Compacts the history of the cluster's keys. Thread-safe. Made by {@link KvClient#history}. */
+/**
+ * Compacts the history of the keys in the group of the client's keyspace. Thread-safe. Made by
+ * {@link KvClient#history}.
+ */
 public final class History {
 
     private final KvClient client;
@@ -36,6 +39,7 @@ public final class History {
     private CompletableFuture<CompactResult> compacted(long revision) {
         var request = CompactRequest.newBuilder().setRevision(revision).build();
         return client.ask(
+                Aim.CONFIRMED,
                 CallKind.WRITE,
                 HistoryGrpc.getCompactMethod(),
                 request,

@@ -64,8 +64,7 @@ final class KeptLease {
 
     private static CompletableFuture<KeptLease> granted(
             KvClient client, Duration ttl, RandomGenerator random, int draws) {
-        var lease = new KeptLease(client, random.nextLong(1, Limits.OWN_LEASE_MIN), ttl);
-        return lease.granted()
+        return granted(client, random.nextLong(1, Limits.OWN_LEASE_MIN), ttl)
                 .exceptionallyCompose(
                         failure -> {
                             KvException why = reason(failure);
@@ -76,12 +75,18 @@ final class KeptLease {
                         });
     }
 
-    private CompletableFuture<KeptLease> granted() {
-        long ttlMs = TimeUnit.NANOSECONDS.toMillis(ttlNanos);
+    private static CompletableFuture<KeptLease> granted(KvClient client, long id, Duration ttl) {
+        long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
         var request = GrantLeaseRequest.newBuilder().setLease(id).setTtlMs(ttlMs).build();
         long sentNanos = Elapsed.TIME.nanos();
-        return client.ask(CallKind.WRITE_ONCE, LeasesGrpc.getGrantMethod(), request, Wire::lease)
-                .thenCompose(granted -> begun(sentNanos));
+        return client.ask(
+                        Aim.KNOWN,
+                        CallKind.WRITE_ONCE,
+                        LeasesGrpc.getGrantMethod(),
+                        request,
+                        Wire::lease)
+                .thenApply(granted -> client.inGroup(granted.header().group()))
+                .thenCompose(there -> new KeptLease(there, id, ttl).begun(sentNanos));
     }
 
     /** If the grant took long, little time may be left. The client then renews the lease first. */
@@ -108,6 +113,11 @@ final class KeptLease {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof KvException why) return why;
         throw new CompletionException(cause);
+    }
+
+    /** A client of the group that granted it. Its id means nothing in any other. */
+    KvClient client() {
+        return client;
     }
 
     long id() {
@@ -150,13 +160,18 @@ final class KeptLease {
     }
 
     private void notKept(KvException why) {
-        boolean isOver = why.reason() == Reason.LEASE_NOT_FOUND || client.isClosed();
+        boolean isOver = isGone(why) || client.isClosed();
         if (isOver) {
             lose(why.getMessage());
             return;
         }
         long left = Math.max(0, validUntilNanos - Elapsed.TIME.nanos());
         client.afterwards(Math.min(left, ttlNanos / AGAIN_TIMES), this::keep);
+    }
+
+    /** A lease also ends with its group. */
+    private static boolean isGone(KvException why) {
+        return why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.KEYSPACE_NOT_FOUND;
     }
 
     private KvException lost(String why) {
@@ -194,7 +209,7 @@ final class KeptLease {
                             client.heldLeases().remove(this);
                             if (failure == null) return null;
                             KvException why = reason(failure);
-                            if (why.reason() == Reason.LEASE_NOT_FOUND) return null;
+                            if (isGone(why)) return null;
                             throw new CompletionException(why);
                         });
     }

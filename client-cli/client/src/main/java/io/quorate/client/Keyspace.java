@@ -10,6 +10,7 @@ package io.quorate.client;
  * @param keysMax how many keys it may hold; 0: no limit
  * @param bytesMax how many bytes it may hold; 0: no limit
  * @param valueBytesMax how many bytes one value may have; 0: {@link Limits#VALUE_BYTES_MAX}
+ * @param group the group that holds its keys
  */
 public record Keyspace(
         String name,
@@ -19,4 +20,28 @@ public record Keyspace(
         long bytes,
         long keysMax,
         long bytesMax,
-        long valueBytesMax) {}
+        long valueBytesMax,
+        int group) {
+
+    /** A keyspace of group 1. */
+    public Keyspace(
+            String name,
+            long id,
+            long createdRevision,
+            long keys,
+            long bytes,
+            long keysMax,
+            long bytesMax,
+            long valueBytesMax) {
+        this(
+                name,
+                id,
+                createdRevision,
+                keys,
+                bytes,
+                keysMax,
+                bytesMax,
+                valueBytesMax,
+                Groups.FIRST);
+    }
+}

@@ -1,7 +1,13 @@
 package io.quorate.client;
 
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.Outcome;
 import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
@@ -10,12 +16,18 @@ import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
 
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
 /**
  * Manages keyspaces. Each keyspace has its own keys and limits; {@link KvClient#keyspace} works in
  * one. A name is 1 to 64 of a-z, 0-9, '.', '_' and '-', and begins with a letter or a digit. Each
  * method throws a {@link KvException} if the operation failed or its outcome is unknown.
  */
 public final class Keyspaces {
+
+    /** How often to ask whether the name of a deleted keyspace is free. */
+    private static final long PAUSE_NANOS = 20_000_000L;
 
     private final KvClient client;
 
@@ -25,33 +37,91 @@ public final class Keyspaces {
 
     /** Creates a keyspace. Fails with {@code KEYSPACE_EXISTS} if the name is taken. */
     public KeyspaceResult create(String name, KeyspaceLimits limits) {
+        return created(KeyspacesGrpc.getCreateMethod(), creation(name, limits));
+    }
+
+    /**
+     * Creates a keyspace with a group of its own: its own log, leader, revisions and leases.
+     * Returns when the group takes writes.
+     *
+     * @throws DoneException if the keyspace exists, but its group had no leader in time
+     */
+    public KeyspaceResult createInNewGroup(String name, KeyspaceLimits limits) {
+        return createInNewGroup(name, limits, "");
+    }
+
+    /**
+     * The same with a given consensus engine.
+     *
+     * @param engine its name, such as {@code raft}; empty: that of group 1
+     */
+    public KeyspaceResult createInNewGroup(String name, KeyspaceLimits limits, String engine) {
+        long deadline = System.nanoTime() + client.options().timeoutNanos();
         var request =
-                CreateKeyspaceRequest.newBuilder()
-                        .setName(name)
-                        .setLimits(
-                                io.quorate.v1.KeyspaceLimits.newBuilder()
-                                        .setKeysMax(limits.keysMax().orElse(0))
-                                        .setBytesMax(limits.bytesMax().orElse(0))
-                                        .setValueBytesMax(limits.valueBytesMax().orElse(0)))
+                CreateKeyspaceInNewGroupRequest.newBuilder()
+                        .setKeyspace(creation(name, limits))
+                        .setEngine(engine)
                         .build();
-        var method = KeyspacesGrpc.getCreateMethod();
-        return client.await(() -> client.ask(CallKind.WRITE, method, request, Keyspaces::result));
+        KeyspaceResult made = created(KeyspacesGrpc.getCreateInNewGroupMethod(), request);
+        int group = made.keyspace().group();
+        try {
+            until(deadline).inGroup(group).keyspaces().describe(name);
+            return made;
+        } catch (KvException why) {
+            String facts =
+                    "the keyspace exists, and its group "
+                            + group
+                            + " does not answer yet: "
+                            + why.facts();
+            throw KvException.of(
+                    new Failure(
+                            Outcome.DONE,
+                            why.reason(),
+                            facts,
+                            why.leader(),
+                            Optional.of(made.header().place())));
+        }
+    }
+
+    private KvClient until(long deadlineNanos) {
+        return client.patient(deadlineNanos - System.nanoTime());
+    }
+
+    private static CreateKeyspaceRequest creation(String name, KeyspaceLimits limits) {
+        return CreateKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setLimits(
+                        io.quorate.v1.KeyspaceLimits.newBuilder()
+                                .setKeysMax(limits.keysMax().orElse(0))
+                                .setBytesMax(limits.bytesMax().orElse(0))
+                                .setValueBytesMax(limits.valueBytesMax().orElse(0)))
+                .build();
+    }
+
+    private <Q extends MessageLite> KeyspaceResult created(
+            MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
+        KvClient first = client.inGroup(Groups.FIRST);
+        KeyspaceResult made =
+                client.await(() -> first.ask(CallKind.WRITE, method, request, Keyspaces::result));
+        Keyspace keyspace = made.keyspace();
+        client.execute(() -> client.core.routes().of(keyspace.name()).learn(keyspace.group()));
+        return made;
     }
 
     /** Lists all keyspaces. */
     public KeyspaceList list() {
         var method = KeyspacesGrpc.getListMethod();
         var request = ListKeyspacesRequest.getDefaultInstance();
+        KvClient first = client.inGroup(Groups.FIRST);
         return client.await(
-                () -> client.ask(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all));
+                () -> first.ask(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all));
     }
 
     /** Describes one keyspace: its limits, and how much it holds. */
     public KeyspaceResult describe(String name) {
         var method = KeyspacesGrpc.getDescribeMethod();
         var request = DescribeKeyspaceRequest.newBuilder().setName(name).build();
-        return client.await(
-                () -> client.ask(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::result));
+        return about(name, CallKind.LINEARIZABLE_READ, method, request);
     }
 
     /** Changes the limits of a keyspace. An empty limit stays as it is. */
@@ -61,15 +131,40 @@ public final class Keyspaces {
         limits.bytesMax().ifPresent(request::setBytesMax);
         limits.valueBytesMax().ifPresent(request::setValueBytesMax);
         var method = KeyspacesGrpc.getAlterMethod();
-        return client.await(
-                () -> client.ask(CallKind.WRITE, method, request.build(), Keyspaces::result));
+        return about(name, CallKind.WRITE, method, request.build());
     }
 
-    /** Deletes a keyspace with all its keys, and ends the watches on them. */
+    /**
+     * Deletes a keyspace with all its keys, and ends the watches on them. A group of its own ends
+     * with it.
+     */
     public KeyspaceResult delete(String name) {
         var method = KeyspacesGrpc.getDeleteMethod();
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
-        return client.await(() -> client.ask(CallKind.WRITE, method, request, Keyspaces::result));
+        long deadline = System.nanoTime() + client.options().timeoutNanos();
+        KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
+        // The keyspace ends in its own group first. Group 1 frees the name a moment later.
+        int group = deleted.header().group();
+        while (group != Groups.FIRST && isStillListed(name, group, deadline)) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return deleted;
+    }
+
+    private boolean isStillListed(String name, int group, long deadlineNanos) {
+        if (deadlineNanos - System.nanoTime() <= 0) return false;
+        try {
+            return until(deadlineNanos).groups().of(name) == group;
+        } catch (KvException goneOrUnanswered) {
+            return false;
+        }
+    }
+
+    private <Q extends MessageLite> KeyspaceResult about(
+            String name, CallKind kind, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
+        KvClient there = client.keyspace(name);
+        return client.await(
+                () -> there.ask(Aim.BY_DIRECTORY, kind, method, request, Keyspaces::result));
     }
 
     private static KeyspaceResult result(KeyspaceResponse response) {
@@ -92,6 +187,7 @@ public final class Keyspaces {
                 keyspace.getBytes(),
                 keyspace.getLimits().getKeysMax(),
                 keyspace.getLimits().getBytesMax(),
-                keyspace.getLimits().getValueBytesMax());
+                keyspace.getLimits().getValueBytesMax(),
+                Wire.group(keyspace.getGroup()));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 final class KvCall<Q extends MessageLite, R, T extends Answer> implements Undertaking {
 
     private final Core core;
+    private final Group group;
     private final CallKind kind;
     private final Verb<Q, R, T> verb;
     private final Q request;
@@ -24,13 +25,14 @@ final class KvCall<Q extends MessageLite, R, T extends Answer> implements Undert
     private Optional<Undertaking> chosen = Optional.empty();
 
     KvCall(
-            Core core,
+            Group group,
             CallKind kind,
             Verb<Q, R, T> verb,
             Q request,
             long deadlineNanos,
             Completion<? super T> completion) {
-        this.core = core;
+        this.core = group.core();
+        this.group = group;
         this.kind = kind;
         this.verb = verb;
         this.request = request;
@@ -56,13 +58,13 @@ final class KvCall<Q extends MessageLite, R, T extends Answer> implements Undert
     }
 
     private Undertaking piped() {
-        Pipe pipe = core.pipe(kind);
+        Pipe pipe = group.pipe(kind);
         return new PipedCall<>(core, pipe, kind, verb, request, deadlineNanos, completion);
     }
 
     private Undertaking alone() {
-        var machine = new CallMachine(core.routing(), kind, deadlineNanos);
-        return new UnaryCall<>(core, verb.method(), request, machine, verb.reader(), completion);
+        var machine = new CallMachine(group.routing(), kind, deadlineNanos);
+        return new UnaryCall<>(group, verb.method(), request, machine, verb.reader(), completion);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.quorate.client;
 
 import io.grpc.ClientInterceptor;
-import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Guarantee;
-import io.quorate.v1.ClientsGrpc;
-import io.quorate.v1.RegisterClientRequest;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.StatusRequest;
 
 import java.time.Duration;
 import java.util.EnumSet;
@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.function.Consumer;
 
 /**
  * A client of a Quorate cluster. Thread-safe; one is enough for a process. Each verb has three
@@ -30,18 +29,15 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     public static final int OUTSTANDING_MAX = 1 << 17;
 
     private final RequestOptions options;
-    private final Optional<Registration> registration;
+    private final Optional<Enrolment> enrolment;
     private final boolean isDerived;
 
     private KvClient(
-            Core core,
-            RequestOptions options,
-            Optional<Registration> registration,
-            boolean isDerived) {
-        super(core, new Calls(core, options, registration, Optional.empty()));
+            Core core, RequestOptions options, Optional<Enrolment> enrolment, boolean isDerived) {
+        super(core, new Calls(core, options, enrolment, Optional.empty()));
         this.isDerived = isDerived;
         this.options = options;
-        this.registration = registration;
+        this.enrolment = enrolment;
     }
 
     /**
@@ -67,29 +63,27 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
      * Closing it does nothing.
      */
     public KvClient with(RequestOptions other) {
-        return new KvClient(core, other, registration, true);
+        return new KvClient(core, other, enrolment, true);
     }
 
     /**
      * The same client, registered with the cluster so that each write takes effect exactly once.
      * The client resends a write until it gets an answer or the timeout ends. Overlapping writes
      * may take effect in any order. The cluster forgets a client ten minutes after it last heard
-     * from it; later writes fail with {@code CLIENT_UNKNOWN}.
+     * from it; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with each
+     * further group at its first write there.
      *
      * @throws KvException if the registration failed
      */
     public KvClient exactlyOnce() {
-        Registration known = core.registrations().shared().orElseGet(this::registered);
-        return new KvClient(core, options, Optional.of(known), true);
-    }
-
-    private Registration registered() {
-        var request = RegisterClientRequest.newBuilder().setUnordered(true).build();
-        var method = ClientsGrpc.getRegisterMethod();
-        Registered registered =
-                await(() -> ask(CallKind.WRITE_ONCE, method, request, Wire::registered));
-        var known = new Registration(core, registered.id(), registered.ttlMs());
-        return core.registrations().add(known.kept());
+        var enrolled = Optional.of(new Enrolment());
+        try {
+            reach(Aim.KNOWN, enrolled);
+        } catch (KvException why) {
+            // The keyspace may still be created. Its first write then registers.
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
+        }
+        return new KvClient(core, options, enrolled, true);
     }
 
     /** Starts a new session with all guarantees. It ends when this client is closed. */
@@ -108,7 +102,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
      */
     public Watch watch(WatchQuery query) {
         checkNotOnLoop();
-        var watch = new Watch(core);
+        var watch = new Watch();
         watch.begin(WatchCall.of(core, options, query, watch.sink()));
         if (query.fromRevision() == 0) watch.awaitBegin();
         return watch;
@@ -125,7 +119,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     }
 
     /** Watches changes for the client itself, on the event loop. */
-    WatchCall watch(WatchQuery query, WatchCall.Sink sink) {
+    Routed<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
         var call = WatchCall.of(core, options, query, sink);
         call.begin();
         return call;
@@ -166,21 +160,15 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
                         .subscribe();
     }
 
-    /** Calls a listener of the user's. */
-    Teller teller(Consumer<KvException> ended, Runnable stop) {
-        return new Teller(core.callbacks(), ended, stop);
-    }
-
     /**
      * Asks one member for its status. This works without a quorum too.
      *
      * @param address host:port of its client listener
      */
     public CompletableFuture<MemberStatus> statusAsync(String address) {
-        HostPort.parse(address);
-        var future = new Waiting.Future<MemberStatus>();
-        core.execute(() -> calls.askStatus(address, future));
-        return userFuture(future);
+        var method = ClusterGrpc.getStatusMethod();
+        var request = StatusRequest.getDefaultInstance();
+        return userFuture(askOne(address, method, request, status -> Wire.status(address, status)));
     }
 
     /**
@@ -190,20 +178,33 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
      */
     public MemberSnapshots snapshotsOf(String address) {
         HostPort.parse(address);
-        return new MemberSnapshots(core, options, address);
+        return new MemberSnapshots(this, address);
     }
 
     /** Opens a {@link Pipeline}, which keeps operations in order. Close it after use. */
     public Pipeline pipeline() {
-        return Pipeline.of(core, options, registration);
+        return Pipeline.of(core, options, enrolment);
     }
 
     /**
      * The same client in another keyspace, as {@link #with} makes it. The keyspace must exist when
-     * a call is made.
+     * a call is made. The client finds its group, and uses that one's leases, history and digests.
      */
     public KvClient keyspace(String name) {
         return with(options.withKeyspace(name));
+    }
+
+    /**
+     * The same client for one group, as {@link #with} makes it: status, leader, leases, history and
+     * digests are that group's. Keys need no such client; see {@link #keyspace}.
+     */
+    public KvClient inGroup(int group) {
+        return with(options.withGroup(group));
+    }
+
+    /** Lists the cluster's groups. */
+    public Groups groups() {
+        return new Groups(this);
     }
 
     /** Creates, lists, changes and deletes keyspaces. */
@@ -238,24 +239,6 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         return with(options.withTimeout(Duration.ofNanos(limit)));
     }
 
-    /** Runs a task on the client's event loop, later; never if it is closed by then. */
-    void afterwards(long nanos, Runnable task) {
-        core.afterwards(nanos, task);
-    }
-
-    /** The leases that end with this client. */
-    HeldLeases heldLeases() {
-        return core.heldLeases();
-    }
-
-    ClientMetrics metrics() {
-        return core.metrics();
-    }
-
-    boolean isClosed() {
-        return core.isClosed();
-    }
-
     /** Compares the members' states. */
     public Digests digests() {
         return new Digests(this);
@@ -263,7 +246,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
 
     /** Changes the cluster's members and its leader. */
     public ClusterChanges cluster() {
-        return new ClusterChanges(core, options);
+        return new ClusterChanges(inGroup(options.groupOrFirst()));
     }
 
     /** Runs a task on the client's event loop, where completions run too; it must not block. */

@@ -88,54 +88,12 @@ public abstract sealed class KvException extends RuntimeException
      * not take effect and the reason may pass, such as a missing leader or a full disk.
      */
     public boolean isRetryable() {
-        return outcome == Outcome.NOT_DONE && mayPass();
+        return outcome == Outcome.NOT_DONE && reason.mayPass();
     }
 
-    /** Whether the reason may pass, so that a later call can succeed. */
-    final boolean mayPass() {
-        return switch (reason) {
-            case NOT_LEADER,
-                    NO_LEADER,
-                    OVERLOADED,
-                    OUTCOME_UNKNOWN,
-                    NO_SPACE,
-                    SHUTTING_DOWN,
-                    NOT_CONFIRMED,
-                    CHANGE_IN_PROGRESS,
-                    BEHIND,
-                    STATE_UNSOUND,
-                    STATES_DIVIDED,
-                    WRONG_CLUSTER,
-                    UNREACHABLE,
-                    CONNECTION_LOST,
-                    DEADLINE_PASSED ->
-                    true;
-            case INVALID,
-                    UNSUPPORTED,
-                    KEYSPACE_NOT_FOUND,
-                    WOULD_LOSE_QUORUM,
-                    WOULD_LOSE_SOUND_MAJORITY,
-                    UNFIT_CHANGE,
-                    NOT_HANDED_OVER,
-                    FUTURE_REVISION,
-                    FOREIGN_TOKEN,
-                    OTHER_EPOCH,
-                    FUTURE_FLOOR,
-                    TOO_LARGE,
-                    CLIENT_UNKNOWN,
-                    SEQUENCE_SKIPPED,
-                    ANSWER_NOT_KEPT,
-                    COMPACTED,
-                    LEASE_NOT_FOUND,
-                    LEASE_EXISTS,
-                    FENCE_STALE,
-                    KEYSPACE_EXISTS,
-                    KEYSPACE_FULL,
-                    CANCELLED,
-                    PROTOCOL_BROKEN,
-                    OTHER ->
-                    false;
-        };
+    /** The failure of an operation that was never sent because this call failed before it. */
+    final KvException ofUnsent() {
+        return of(new Failure(Outcome.NOT_DONE, reason, facts, leader()));
     }
 
     /** The facts in one line, without the outcome and the reason. */

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,18 +144,39 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
         return async(future -> calls.count(query, future));
     }
 
-    /** Sends one request as its own call, without a sequence number. */
+    /** Sends one request that names its keyspace as its own call, without a sequence number. */
     <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return Waiting.begun(future -> calls.unary(kind, method, request, reader, future));
+        return ask(Aim.GUESSED, kind, method, request, reader);
+    }
+
+    /** The same for any request. */
+    <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
+            Aim aim,
+            CallKind kind,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader) {
+        return Waiting.begun(future -> calls.unary(aim, kind, method, request, reader, future));
+    }
+
+    /** Sends one request to the member at an address. */
+    <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> askOne(
+            String address, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        HostPort.parse(address);
+        return Waiting.begun(future -> calls.askOne(address, method, request, reader, future));
+    }
+
+    /** The number of the keyspace's group, once an enrolment has registered there. */
+    int reach(Aim aim, Optional<Enrolment> with) {
+        return this.<Integer>await(future -> calls.reach(aim, with, future));
     }
 
     /** Sends a request that may be repeated, however many calls are outstanding. */
     <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> upkeep(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         core.execute(core::used);
-        return Waiting.begun(
-                end -> calls.unary(CallKind.WRITE_ONCE, method, request, reader, end).asUpkeep());
+        return Waiting.begun(end -> calls.upkeep(method, request, reader, end));
     }
 
     /** The future for the user, in place of the one that the event loop completes. */
@@ -201,5 +223,28 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
             throw new IllegalStateException(
                     "a blocking call on the client's event loop would wait for itself");
         }
+    }
+
+    /** Calls a listener of the user's. */
+    Teller teller(Consumer<KvException> ended, Runnable stop) {
+        return new Teller(core.callbacks(), ended, stop);
+    }
+
+    /** Runs a task on the client's event loop, later; never if it is closed by then. */
+    void afterwards(long nanos, Runnable task) {
+        core.afterwards(nanos, task);
+    }
+
+    /** The leases that end with this client. */
+    HeldLeases heldLeases() {
+        return core.heldLeases();
+    }
+
+    ClientMetrics metrics() {
+        return core.metrics();
+    }
+
+    boolean isClosed() {
+        return core.isClosed();
     }
 }

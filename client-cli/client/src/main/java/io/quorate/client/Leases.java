@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Manages leases. When a lease ends, the cluster removes all attached keys at one revision. Each
- * method throws a {@link KvException} if the operation failed or its outcome is unknown.
+ * Manages the leases in the group of the client's keyspace. When a lease ends, the cluster removes
+ * all attached keys at one revision. Each method throws a {@link KvException} if the operation
+ * failed or its outcome is unknown.
  */
 public final class Leases {
 
@@ -43,7 +44,8 @@ public final class Leases {
         long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
         var request = GrantLeaseRequest.newBuilder().setLease(lease).setTtlMs(ttlMs).build();
         var method = LeasesGrpc.getGrantMethod();
-        return client.await(() -> client.ask(CallKind.WRITE, method, request, Wire::lease));
+        return client.await(
+                () -> client.ask(Aim.KNOWN, CallKind.WRITE, method, request, Wire::lease));
     }
 
     /**
@@ -91,21 +93,23 @@ public final class Leases {
     private CompletableFuture<LeaseResult> kept(long lease) {
         var method = LeasesGrpc.getKeepOnceMethod();
         var request = KeepLeaseRequest.newBuilder().setLease(lease).build();
-        return client.ask(CallKind.WRITE_ONCE, method, request, Wire::lease);
+        return client.ask(Aim.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease);
     }
 
     /** Reads how long a lease still lasts. */
     public LeaseResult timeToLive(long lease) {
         var request = TimeToLiveRequest.newBuilder().setLease(lease).build();
         var method = LeasesGrpc.getTimeToLiveMethod();
-        return client.await(() -> client.ask(CallKind.WRITE_ONCE, method, request, Wire::lease));
+        return client.await(
+                () -> client.ask(Aim.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease));
     }
 
     /** Ends a lease now, and removes the attached keys. */
     public DeleteResult revoke(long lease) {
         var request = RevokeLeaseRequest.newBuilder().setLease(lease).build();
         var method = LeasesGrpc.getRevokeMethod();
-        return client.await(() -> client.ask(CallKind.WRITE, method, request, Wire::revoked));
+        return client.await(
+                () -> client.ask(Aim.KNOWN, CallKind.WRITE, method, request, Wire::revoked));
     }
 
     /** The leases that have not ended, ascending. */
@@ -113,6 +117,12 @@ public final class Leases {
         var method = LeasesGrpc.getListMethod();
         var request = ListLeasesRequest.getDefaultInstance();
         return client.await(
-                () -> client.ask(CallKind.LINEARIZABLE_READ, method, request, Wire::leases));
+                () ->
+                        client.ask(
+                                Aim.KNOWN,
+                                CallKind.LINEARIZABLE_READ,
+                                method,
+                                request,
+                                Wire::leases));
     }
 }

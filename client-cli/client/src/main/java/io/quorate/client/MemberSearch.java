@@ -56,7 +56,7 @@ final class MemberSearch implements Completion<MemberStatus> {
         long deadline = System.nanoTime() + INTERVAL_NANOS;
         var machine = new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline);
         new UnaryCall<>(
-                        core,
+                        core.routes().first(),
                         ClusterGrpc.getStatusMethod(),
                         StatusRequest.getDefaultInstance(),
                         machine,

@@ -3,16 +3,12 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
-import io.quorate.client.core.CallMachine;
-import io.quorate.client.core.Endpoint;
-import io.quorate.client.core.Routing;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
 import io.quorate.v1.TakeSnapshotRequest;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -22,20 +18,17 @@ public final class MemberSnapshots {
     /** How many bytes one read returns at most. */
     public static final int READ_BYTES_MAX = 1 << 20;
 
-    private final Core core;
-    private final RequestOptions options;
+    private final KvClient client;
     private final String address;
 
-    MemberSnapshots(Core core, RequestOptions options, String address) {
-        this.core = core;
-        this.options = options;
+    MemberSnapshots(KvClient client, String address) {
+        this.client = client;
         this.address = address;
     }
 
     /** Takes a snapshot of the state that the member has applied. */
     public CompletableFuture<TakenSnapshot> take() {
-        return UserFuture.of(
-                core,
+        return client.userFuture(
                 ask(
                         MaintenanceGrpc.getTakeSnapshotMethod(),
                         TakeSnapshotRequest.getDefaultInstance(),
@@ -64,8 +57,7 @@ public final class MemberSnapshots {
                 response ->
                         new SnapshotContent(
                                 Wire.header(response.getHeader()), Bytes.of(response.getContent()));
-        return UserFuture.of(
-                core,
+        return client.userFuture(
                 ask(MaintenanceGrpc.getReadSnapshotMethod(), request, reader)
                         .thenApply(SnapshotContent::content));
     }
@@ -73,8 +65,7 @@ public final class MemberSnapshots {
     /** Tells the member that it can delete a snapshot. */
     public CompletableFuture<Void> release(Bytes name) {
         var request = ReleaseSnapshotRequest.newBuilder().setSnapshot(name.byteString()).build();
-        return UserFuture.of(
-                core,
+        return client.userFuture(
                 ask(
                                 MaintenanceGrpc.getReleaseSnapshotMethod(),
                                 request,
@@ -86,19 +77,6 @@ public final class MemberSnapshots {
 
     private <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        var future = new Waiting.Future<T>();
-        core.execute(
-                () -> {
-                    Optional<Endpoint> endpoint = core.routing().endpointOf(address);
-                    if (endpoint.isEmpty()) {
-                        String what = "more addresses than " + Routing.ADDRESSES_MAX;
-                        future.failed(KvException.invalid(what));
-                        return;
-                    }
-                    long deadline = System.nanoTime() + options.timeoutNanos();
-                    var machine = CallMachine.askOne(core.routing(), endpoint.get(), deadline);
-                    future.begin(new UnaryCall<>(core, method, request, machine, reader, future));
-                });
-        return future;
+        return client.askOne(address, method, request, reader);
     }
 }

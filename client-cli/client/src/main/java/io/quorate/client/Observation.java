@@ -23,7 +23,7 @@ public final class Observation implements AutoCloseable {
             new AtomicReference<>(Optional.empty());
 
     private Optional<LeaderResult> latest = Optional.empty();
-    private Optional<WatchCall> watch = Optional.empty();
+    private Optional<Routed<WatchCall>> watch = Optional.empty();
     private boolean isReading;
     private boolean isStale;
     private boolean isOver;
@@ -119,7 +119,7 @@ public final class Observation implements AutoCloseable {
     private void end(KvException why) {
         if (isOver) return;
         isOver = true;
-        watch.ifPresent(WatchCall::cancelFromOutside);
+        watch.ifPresent(Routed::cancelFromOutside);
         teller.end(why);
     }
 

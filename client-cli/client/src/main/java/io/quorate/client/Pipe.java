@@ -28,13 +28,14 @@ import java.util.Optional;
  * the event loop leave together after it, as soon as the stream can take them. Runs on the event
  * loop.
  */
-final class Pipe implements TimerWheel.Sleeper, Core.Waits {
+final class Pipe implements TimerWheel.Sleeper, Group.Waits {
 
     private static final PipelineInput<PipedCall<?, ?, ?>> WRITABLE =
             new PipelineInput.Writable<>();
     private static final String CUT_SHORT = "the stream ended";
 
     private final Core core;
+    private final Group group;
     private final PipelineMachine<PipedCall<?, ?, ?>> machine;
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
     private Optional<Stream> stream = Optional.empty();
@@ -49,9 +50,10 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
      *
      * @param kind decides where its streams go
      */
-    Pipe(Core core, CallKind kind) {
-        this.core = core;
-        this.machine = new PipelineMachine<>(core.routing(), kind);
+    Pipe(Group group, CallKind kind) {
+        this.core = group.core();
+        this.group = group;
+        this.machine = new PipelineMachine<>(group.routing(), kind);
     }
 
     void submit(Piped<PipedCall<?, ?, ?>> piped) {
@@ -94,7 +96,7 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
     }
 
     private void waitNoMore() {
-        if (waits) core.waiting().remove(this);
+        if (waits) group.waiting().remove(this);
         waits = false;
     }
 
@@ -140,10 +142,10 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
         } else if (effect instanceof PipelineEffect.Abandon) {
             stream.ifPresent(Stream::abandon);
         } else if (effect instanceof PipelineEffect.Wait) {
-            core.waiting().add(this);
+            group.waiting().add(this);
             waits = true;
         } else if (effect instanceof PipelineEffect.WakeWaiting) {
-            core.wakeWaiting();
+            group.wakeWaiting();
         } else if (effect instanceof PipelineEffect.Succeed<PipedCall<?, ?, ?>> success) {
             success.operation().succeeded(result);
         } else if (effect instanceof PipelineEffect.Fail<PipedCall<?, ?, ?>> fail) {
@@ -187,7 +189,7 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
         }
 
         void begin(long nowNanos) {
-            call.start(this, core.leadersHeaders(nowNanos));
+            call.start(this, group.leadersHeaders(nowNanos));
             call.request(1);
         }
 
@@ -249,7 +251,8 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
             case FAILURE -> {
                 PipelineFailure failure = result.getFailure();
                 yield new PipelineInput.Refused<>(
-                        Refusals.refused(failure.getDetail(), failure.getMessage()));
+                        Refusals.refused(
+                                failure.getDetail(), failure.getMessage(), core.routes()::learn));
             }
             case RESULT_NOT_SET ->
                     new PipelineInput.Refused<>(
@@ -262,9 +265,9 @@ final class Pipe implements TimerWheel.Sleeper, Core.Waits {
         return new PipelineInput.Answered<>(header.getNode());
     }
 
-    private static PipelineInput<PipedCall<?, ?, ?>> ending(Status status, Metadata trailers) {
+    private PipelineInput<PipedCall<?, ?, ?>> ending(Status status, Metadata trailers) {
         if (status.isOk()) return new PipelineInput.Broken<>(CUT_SHORT);
-        Input why = Refusals.read(status, trailers, Sent.MAYBE);
+        Input why = Refusals.read(status, trailers, Sent.MAYBE, core.routes()::learn);
         if (why instanceof Input.Refused refused) return new PipelineInput.Ended<>(refused);
         if (why instanceof Input.Broken broken) return new PipelineInput.Broken<>(broken.message());
         throw new IllegalStateException("no failure: " + why);

@@ -82,6 +82,11 @@ final class PipedCall<Q, R, T extends Answer> implements Undertaking, TimerWheel
         pipe.expired(nowNanos, piped);
     }
 
+    /** Ends this call with all others on its stream. */
+    void closePipe() {
+        pipe.close();
+    }
+
     PipelineOperation operation() {
         return operation;
     }

@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Numbering;
 import io.quorate.client.core.Reason;
 
@@ -42,7 +41,7 @@ public final class Pipeline implements AutoCloseable {
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
     private final Core core;
-    private final Pipe pipe;
+    private final OrderedPipes pipes;
     private final Calls calls;
     private final int operationsMax;
     private final Semaphore operations;
@@ -50,9 +49,9 @@ public final class Pipeline implements AutoCloseable {
     private final UnaskedFailures failures = new UnaskedFailures();
     private final Semaphore bytes = new Semaphore(UNANSWERED_BYTES_MAX, true);
 
-    private Pipeline(Core core, Pipe pipe, Calls calls, int operationsMax) {
+    private Pipeline(Core core, OrderedPipes pipes, Calls calls, int operationsMax) {
         this.core = core;
-        this.pipe = pipe;
+        this.pipes = pipes;
         this.calls = calls;
         this.operationsMax = operationsMax;
         this.operations = new Semaphore(operationsMax, true);
@@ -62,12 +61,12 @@ public final class Pipeline implements AutoCloseable {
      * A registration numbers a limited number of writes. A pipeline uses half of them, so that the
      * client can make other writes too.
      */
-    static Pipeline of(Core core, RequestOptions options, Optional<Registration> registration) {
-        var pipe = new Pipe(core, CallKind.LINEARIZABLE_READ);
-        core.execute(() -> core.pipelines().add(pipe));
-        int max = registration.isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
+    static Pipeline of(Core core, RequestOptions options, Optional<Enrolment> enrolment) {
+        var pipes = new OrderedPipes();
+        core.execute(() -> core.pipelines().add(pipes));
+        int max = enrolment.isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
         return new Pipeline(
-                core, pipe, new Calls(core, options, registration, Optional.of(pipe)), max);
+                core, pipes, new Calls(core, options, enrolment, Optional.of(pipes)), max);
     }
 
     /** Stores a value under a key. */
@@ -129,8 +128,8 @@ public final class Pipeline implements AutoCloseable {
         if (!core.isClosed() && !core.isOnLoop()) flush();
         core.execute(
                 () -> {
-                    pipe.close();
-                    core.pipelines().remove(pipe);
+                    pipes.close();
+                    core.pipelines().remove(pipes);
                 });
         failures.throwFirst();
     }

@@ -7,11 +7,10 @@ import java.util.function.Function;
 /** The pages of a range for one subscriber. Each is read when the subscriber has requested it. */
 final class PublishedPages implements RangeCall.Sink, FlowSubscription.Source {
 
-    private final Core core;
     private final FlowSubscription<RangePage> subscription;
     private final long timeoutNanos;
-    private final Function<RangeCall.Sink, RangeCall> reader;
-    private Optional<RangeCall> call = Optional.empty();
+    private final Function<RangeCall.Sink, Routed<RangeCall>> reader;
+    private Optional<Routed<RangeCall>> call = Optional.empty();
 
     /**
      * @param timeoutNanos the time for each page
@@ -21,8 +20,8 @@ final class PublishedPages implements RangeCall.Sink, FlowSubscription.Source {
             Core core,
             Flow.Subscriber<? super RangePage> subscriber,
             long timeoutNanos,
-            Function<RangeCall.Sink, RangeCall> reader) {
-        this.core = core;
+            Function<RangeCall.Sink, Routed<RangeCall>> reader) {
+
         this.subscription = new FlowSubscription<>(core.callbacks(), subscriber, this);
         this.timeoutNanos = timeoutNanos;
         this.reader = reader;
@@ -39,10 +38,9 @@ final class PublishedPages implements RangeCall.Sink, FlowSubscription.Source {
     @Override
     public void more() {
         if (call.isPresent()) {
-            RangeCall begun = call.get();
-            core.execute(() -> begun.wantPage(timeoutNanos));
+            call.get().tell(range -> range.wantPage(timeoutNanos));
         } else {
-            RangeCall first = reader.apply(this);
+            Routed<RangeCall> first = reader.apply(this);
             call = Optional.of(first);
             first.begin();
         }
@@ -50,7 +48,7 @@ final class PublishedPages implements RangeCall.Sink, FlowSubscription.Source {
 
     @Override
     public void cancel() {
-        call.ifPresent(RangeCall::cancelFromOutside);
+        call.ifPresent(Routed::cancelFromOutside);
     }
 
     @Override

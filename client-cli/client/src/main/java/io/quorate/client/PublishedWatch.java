@@ -5,16 +5,15 @@ import java.util.concurrent.Flow;
 /** The watch of one subscriber. */
 final class PublishedWatch implements WatchCall.Sink, FlowSubscription.Source {
 
-    private final Core core;
     private final FlowSubscription<WatchUpdate> subscription;
-    private volatile WatchCall call;
+    private volatile Routed<WatchCall> call;
 
     PublishedWatch(Core core, Flow.Subscriber<? super WatchUpdate> subscriber) {
-        this.core = core;
+
         this.subscription = new FlowSubscription<>(core.callbacks(), subscriber, this);
     }
 
-    void begin(WatchCall begun) {
+    void begin(Routed<WatchCall> begun) {
         call = begun;
         subscription.begin();
     }
@@ -26,7 +25,7 @@ final class PublishedWatch implements WatchCall.Sink, FlowSubscription.Source {
 
     @Override
     public void more() {
-        core.execute(call::roomMayBe);
+        call.tell(WatchCall::roomMayBe);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.ClientCall;
-import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Input;
 import io.quorate.client.core.Sent;
 import io.quorate.v1.KvGrpc;
@@ -35,13 +35,15 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         void failed(KvException why);
     }
 
+    private final Leg leg;
     private final Sink sink;
     private ClientCall<RangeRequest, RangeResponse> attempt;
     private RangePage newest;
     private boolean isAbandoned;
 
-    RangeCall(Core core, RangeRequest request, CallMachine machine, Sink sink) {
-        super(core, KvGrpc.getRangeMethod(), request, machine);
+    RangeCall(Leg leg, RangeRequest request, CallKind kind, Sink sink) {
+        super(leg.group(), KvGrpc.getRangeMethod(), request, leg.machine(kind));
+        this.leg = leg;
         this.sink = sink;
     }
 
@@ -90,6 +92,6 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     @Override
     void failed(KvException why) {
-        sink.failed(why);
+        if (newest != null || !leg.movesOn(why)) sink.failed(why);
     }
 }

@@ -23,14 +23,14 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     }
 
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
-    private final Core core;
+
     private final long timeoutNanos;
-    private RangeCall call;
+    private Routed<RangeCall> call;
     private Optional<Signal> ahead = Optional.empty();
     private boolean pageIsWanted;
 
-    RangePages(Core core, long timeoutNanos) {
-        this.core = core;
+    RangePages(long timeoutNanos) {
+
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -63,9 +63,9 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
         };
     }
 
-    void begin(RangeCall begun) {
+    void begin(Routed<RangeCall> begun) {
         call = begun;
-        core.execute(begun);
+        begun.begin();
     }
 
     /**
@@ -97,7 +97,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     }
 
     private Signal awaited() {
-        if (pageIsWanted) core.execute(() -> call.wantPage(timeoutNanos));
+        if (pageIsWanted) call.tell(range -> range.wantPage(timeoutNanos));
         pageIsWanted = false;
         return Waiting.uninterruptibly(signals::take, call::cancelFromOutside);
     }

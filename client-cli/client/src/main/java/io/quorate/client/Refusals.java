@@ -13,12 +13,14 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.Address;
 
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads why a gRPC call failed. A status with the protocol's typed detail comes from the server.
@@ -39,11 +41,12 @@ final class Refusals {
      * Turns the failure of an attempt into an input of the call.
      *
      * @param sent whether the request may have reached the server
+     * @param routes hears where the keyspace lives, if the request went to another group
      */
-    static Input read(Status status, Metadata trailers, Sent sent) {
+    static Input read(Status status, Metadata trailers, Sent sent, Consumer<KeyspaceRoute> routes) {
         String message = Optional.ofNullable(status.getDescription()).orElse("");
         Optional<ErrorDetail> detail = detail(status, trailers);
-        if (detail.isPresent()) return refused(detail.get(), message);
+        if (detail.isPresent()) return refused(detail.get(), message, routes);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return new Input.Refused(
                     Outcome.NOT_DONE, Reason.UNSUPPORTED, LeaderHint.NONE, 0, message);
@@ -73,14 +76,23 @@ final class Refusals {
     }
 
     /** Turns the protocol's typed detail into an input of the call. */
-    static Input.Refused refused(ErrorDetail detail, String message) {
+    static Input.Refused refused(
+            ErrorDetail detail, String message, Consumer<KeyspaceRoute> routes) {
+        if (!detail.hasRoute()) return refused(detail, reason(detail), message);
+        KeyspaceRoute route = detail.getRoute();
+        routes.accept(route);
+        String where = "keyspace '" + route.getKeyspace() + "' lives in group " + route.getGroup();
+        return refused(detail, Reason.KEYSPACE_NOT_FOUND, where);
+    }
+
+    private static Input.Refused refused(ErrorDetail detail, Reason reason, String message) {
         String address = detail.getLeader().getClientAddress();
         var hint =
                 new LeaderHint(detail.getLeader().getNode(), Address.isFit(address) ? address : "");
         long retryAfterNanos = Math.min(detail.getRetryAfterMs(), 60_000L) * 1_000_000L;
         return new Input.Refused(
                 outcome(detail),
-                reason(detail),
+                reason,
                 hint,
                 Math.max(0, retryAfterNanos),
                 message,

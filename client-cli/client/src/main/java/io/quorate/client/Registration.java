@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Numbering;
+import io.quorate.client.core.Reason;
 import io.quorate.client.core.Tenure;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.KeepClientRequest;
@@ -12,18 +13,20 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A registration of this client with the cluster. With it, each write takes effect exactly once,
+ * A registration of this client with one group. With it, each write takes effect exactly once,
  * however often the client sends it. Renews itself from time to time. Thread-safe.
  */
 final class Registration {
 
     private final Core core;
+    private final Group group;
     private final Tenure tenure;
     private final Numbering numbering = new Numbering();
     private volatile boolean isOver;
 
-    Registration(Core core, long id, long ttlMs) {
-        this.core = core;
+    Registration(Group group, long id, long ttlMs) {
+        this.core = group.core();
+        this.group = group;
         this.tenure = new Tenure(id, TimeUnit.MILLISECONDS.toNanos(ttlMs));
     }
 
@@ -49,7 +52,7 @@ final class Registration {
     private void keep() {
         var request = KeepClientRequest.newBuilder().setClientId(tenure.client()).build();
         long deadline = System.nanoTime() + tenure.patienceNanos();
-        var machine = new CallMachine(core.routing(), CallKind.WRITE_ONCE, deadline);
+        var machine = new CallMachine(group.routing(), CallKind.WRITE_ONCE, deadline);
         var method = ClientsGrpc.getKeepAliveMethod();
         Completion<KeptResult> next =
                 new Completion<>() {
@@ -61,11 +64,13 @@ final class Registration {
                     @Override
                     public void failed(KvException why) {
                         Registration.this.failed(why);
-                        if (!isOver && !core.isClosed()) keepAfter(tenure.againNanos());
+                        boolean hasGroupEnded = why.reason() == Reason.KEYSPACE_NOT_FOUND;
+                        if (!isOver && !hasGroupEnded && !core.isClosed())
+                            keepAfter(tenure.againNanos());
                     }
                 };
         core.used();
-        new UnaryCall<>(core, method, request, machine, Registration::result, next)
+        new UnaryCall<>(group, method, request, machine, Registration::result, next)
                 .asUpkeep()
                 .begin();
     }

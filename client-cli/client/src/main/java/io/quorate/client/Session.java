@@ -68,6 +68,14 @@ public final class Session implements Kv {
         return new Session(client, EnumSet.copyOf(other), floors);
     }
 
+    /**
+     * The same session in another keyspace, of any group. Both objects share one record of what the
+     * session has seen.
+     */
+    public Session keyspace(String name) {
+        return new Session(client.keyspace(name), guarantees, floors);
+    }
+
     /** A client whose calls carry the session's current token. */
     private KvClient now() {
         return client.with(

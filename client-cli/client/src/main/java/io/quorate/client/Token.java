@@ -27,6 +27,9 @@ public final class Token {
     /** How the text form begins: what it is, and its version. */
     private static final String PREFIX = "q1.";
 
+    /** The same if it names other groups than 1. Clients that know no groups refuse that. */
+    private static final String PREFIX_OF_GROUPS = "q2.";
+
     /** The longest text that is read; a token is far shorter. */
     private static final int TEXT_MAX = 96 << 10;
 
@@ -50,7 +53,9 @@ public final class Token {
      */
     public static Token parse(String text) {
         String trimmed = text.strip();
-        if (!trimmed.startsWith(PREFIX)) throw mangled("it does not begin with " + PREFIX);
+        if (!trimmed.startsWith(PREFIX) && !trimmed.startsWith(PREFIX_OF_GROUPS)) {
+            throw mangled("it does not begin with " + PREFIX + " or " + PREFIX_OF_GROUPS);
+        }
         if (trimmed.length() > TEXT_MAX) throw mangled("it is too long");
         return of(decode(trimmed.substring(PREFIX.length())));
     }
@@ -157,7 +162,8 @@ public final class Token {
         floors.groups()
                 .forEach(
                         (group, floor) ->
-                                words.append(": it has seen revision ")
+                                words.append(spansGroups() ? "; in group " + group : ":")
+                                        .append(" it has seen revision ")
                                         .append(floor.read())
                                         .append(" and written revision ")
                                         .append(floor.write()));
@@ -165,6 +171,10 @@ public final class Token {
             words.append("; keyspaces without a leader: ").append(floors.vectors());
         }
         return words.toString();
+    }
+
+    private boolean spansGroups() {
+        return !floors.groups().tailMap(Groups.FIRST + 1).isEmpty();
     }
 
     @Override
@@ -180,6 +190,7 @@ public final class Token {
     /** The text form, which {@link #parse} reads. */
     @Override
     public String toString() {
-        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+        String prefix = spansGroups() ? PREFIX_OF_GROUPS : PREFIX;
+        return prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
     }
 }

@@ -13,20 +13,20 @@ import java.util.function.Function;
 /** A call with one answer. */
 final class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R> {
 
-    private static final Input NO_ANSWER = new Input.Broken(Sent.MAYBE, "an empty answer");
+    static final Input NO_ANSWER = new Input.Broken(Sent.MAYBE, "an empty answer");
 
     private final Function<R, T> reader;
     private final Completion<? super T> completion;
     private T result;
 
     UnaryCall(
-            Core core,
+            Group group,
             MethodDescriptor<Q, R> method,
             Q request,
             CallMachine machine,
             Function<R, T> reader,
             Completion<? super T> completion) {
-        super(core, method, request, machine);
+        super(group, method, request, machine);
         this.reader = reader;
         this.completion = completion;
     }

@@ -24,13 +24,9 @@ public final class Watch implements AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final Backlog backlog = new Backlog();
     private final CountDownLatch hasBegun = new CountDownLatch(1);
-    private final Core core;
-    private WatchCall call;
-    private Optional<KvException> end = Optional.empty();
 
-    Watch(Core core) {
-        this.core = core;
-    }
+    private Routed<WatchCall> call;
+    private Optional<KvException> end = Optional.empty();
 
     WatchCall.Sink sink() {
         return new WatchCall.Sink() {
@@ -54,7 +50,7 @@ public final class Watch implements AutoCloseable {
         };
     }
 
-    void begin(WatchCall begun) {
+    void begin(Routed<WatchCall> begun) {
         call = begun;
         begun.begin();
     }
@@ -104,7 +100,7 @@ public final class Watch implements AutoCloseable {
             throw ended.why().thrownHere();
         }
         WatchUpdate update = ((Signal.Update) signal).update();
-        if (backlog.makesRoom(update)) core.execute(call::roomMayBe);
+        if (backlog.makesRoom(update)) call.tell(WatchCall::roomMayBe);
         return update;
     }
 

@@ -23,7 +23,7 @@ import java.util.Optional;
  * last one, so a caller that takes nothing delays only its own stream. Runs on the client's event
  * loop.
  */
-final class WatchCall implements TimerWheel.Sleeper {
+final class WatchCall implements Undertaking, TimerWheel.Sleeper {
 
     /** Takes what the watch shows, on the event loop. */
     interface Sink {
@@ -42,37 +42,47 @@ final class WatchCall implements TimerWheel.Sleeper {
             new WatchInput.Broken<>("the stream ended");
 
     private final Core core;
+    private final Leg leg;
     private final WatchRequest request;
     private final WatchMachine<KeyChange> machine;
     private final Sink sink;
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
     private Optional<Stream> stream = Optional.empty();
     private String node = "";
+    private boolean hasBegun;
 
     /** A watch with a client's options. */
-    static WatchCall of(Core core, RequestOptions options, WatchQuery query, Sink sink) {
-        var machine =
-                new WatchMachine<KeyChange>(
-                        core.routing(),
-                        query.fromRevision(),
-                        query.progress().toNanos(),
-                        System.nanoTime() + options.timeoutNanos());
-        return new WatchCall(core, WatchWire.request(query, options.context()), machine, sink);
+    static Routed<WatchCall> of(Core core, RequestOptions options, WatchQuery query, Sink sink) {
+        WatchRequest request = WatchWire.request(query, options.context());
+        return new Routed<>(
+                core,
+                options,
+                Aim.GUESSED,
+                Optional.empty(),
+                leg -> new WatchCall(leg, query, request, sink),
+                sink::ended);
     }
 
-    private WatchCall(Core core, WatchRequest request, WatchMachine<KeyChange> machine, Sink sink) {
-        this.core = core;
+    private WatchCall(Leg leg, WatchQuery query, WatchRequest request, Sink sink) {
+        this.core = leg.group().core();
+        this.leg = leg;
         this.request = request;
-        this.machine = machine;
+        this.machine =
+                new WatchMachine<>(
+                        leg.group().routing(),
+                        query.fromRevision(),
+                        query.progress().toNanos(),
+                        leg.deadlineNanos());
         this.sink = sink;
     }
 
-    /** Begins the watch, from any thread. */
-    void begin() {
-        core.execute(this::start);
+    @Override
+    public void begin() {
+        core.execute(this);
     }
 
-    private void start() {
+    @Override
+    public void run() {
         if (core.isClosed()) {
             sink.ended(KvException.notDone(Reason.CANCELLED, "the client is closed"));
         } else if (!core.admits()) {
@@ -90,8 +100,8 @@ final class WatchCall implements TimerWheel.Sleeper {
         if (core.watches().contains(this)) step(new WatchInput.Cancelled<>());
     }
 
-    /** As {@link #cancel}, but from any thread. */
-    void cancelFromOutside() {
+    @Override
+    public void cancelFromOutside() {
         core.execute(this::cancel);
     }
 
@@ -135,7 +145,9 @@ final class WatchCall implements TimerWheel.Sleeper {
         } else if (effect instanceof WatchEffect.Fail<KeyChange> fail) {
             core.watches().remove(this);
             core.callEnded();
-            sink.ended(KvException.of(fail.failure()));
+            KvException why = KvException.of(fail.failure());
+            // A watch that has begun ends with its keyspace, whatever takes the name.
+            if (hasBegun || !leg.movesOn(why)) sink.ended(why);
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
         }
@@ -182,7 +194,7 @@ final class WatchCall implements TimerWheel.Sleeper {
 
         void begin(WatchRequest asked) {
             lane.began();
-            call.start(this, CallHeaders.of(machine.clusterId()));
+            call.start(this, leg.group().headers(machine.clusterId()));
             ask();
             call.sendMessage(asked);
             call.halfClose();
@@ -210,6 +222,7 @@ final class WatchCall implements TimerWheel.Sleeper {
             if (isOld()) return;
             isAsking = false;
             hasSpoken = true;
+            hasBegun = true;
             node = message.getHeader().getNode();
             core.routing().met(message.getHeader().getClusterId());
             if (sink.hasRoom()) ask();
@@ -229,7 +242,11 @@ final class WatchCall implements TimerWheel.Sleeper {
             lane.ended();
             if (isOld()) return;
             stream = Optional.empty();
-            step(status.isOk() ? CUT_SHORT : refusal(Refusals.read(status, trailers, sent())));
+            step(
+                    status.isOk()
+                            ? CUT_SHORT
+                            : refusal(
+                                    Refusals.read(status, trailers, sent(), core.routes()::learn)));
         }
     }
 }

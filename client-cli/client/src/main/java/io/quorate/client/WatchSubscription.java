@@ -3,14 +3,13 @@ package io.quorate.client;
 /** A watch that passes its updates to a listener. Thread-safe. */
 public final class WatchSubscription implements AutoCloseable {
 
-    private final Core core;
     private final WatchListener listener;
     private final Teller teller;
     private final Backlog backlog = new Backlog();
-    private volatile WatchCall call;
+    private volatile Routed<WatchCall> call;
 
     WatchSubscription(Core core, WatchListener listener) {
-        this.core = core;
+
         this.listener = listener;
         this.teller = new Teller(core.callbacks(), listener::ended, this::close);
     }
@@ -37,10 +36,10 @@ public final class WatchSubscription implements AutoCloseable {
 
     private void show(WatchUpdate update) {
         listener.updated(update);
-        if (backlog.makesRoom(update)) core.execute(call::roomMayBe);
+        if (backlog.makesRoom(update)) call.tell(WatchCall::roomMayBe);
     }
 
-    void begin(WatchCall begun) {
+    void begin(Routed<WatchCall> begun) {
         call = begun;
         begun.begin();
     }

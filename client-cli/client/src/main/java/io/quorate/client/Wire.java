@@ -51,7 +51,13 @@ final class Wire {
                 header.getTerm(),
                 header.getEpoch(),
                 header.getRevision(),
-                level);
+                level,
+                group(header.getGroup()));
+    }
+
+    /** Members leave the number of group 1 out. */
+    static int group(int number) {
+        return Math.max(number, Groups.FIRST);
     }
 
     private static Consistency session(ResponseHeader header) {
@@ -164,15 +170,7 @@ final class Wire {
                 header(response.getHeader()),
                 response.getVersion(),
                 response.getEngine(),
-                switch (response.getRole()) {
-                    case LEADER -> MemberStatus.Role.LEADER;
-                    case FOLLOWER -> MemberStatus.Role.FOLLOWER;
-                    case CANDIDATE -> MemberStatus.Role.CANDIDATE;
-                    case LEARNER -> MemberStatus.Role.LEARNER;
-                    case OUTSIDER -> MemberStatus.Role.OUTSIDER;
-                    case MENDING -> MemberStatus.Role.MENDING;
-                    case ROLE_UNSPECIFIED, UNRECOGNIZED -> MemberStatus.Role.OTHER;
-                },
+                role(response.getRole()),
                 response.getLeader(),
                 response.getCommitIndex(),
                 response.getAppliedIndex(),
@@ -191,6 +189,18 @@ final class Wire {
                 response.getCompactedRevision(),
                 response.getRemovedRevision(),
                 Math.max(response.getClusterVersion(), 1));
+    }
+
+    static MemberStatus.Role role(io.quorate.v1.Role role) {
+        return switch (role) {
+            case LEADER -> MemberStatus.Role.LEADER;
+            case FOLLOWER -> MemberStatus.Role.FOLLOWER;
+            case CANDIDATE -> MemberStatus.Role.CANDIDATE;
+            case LEARNER -> MemberStatus.Role.LEARNER;
+            case OUTSIDER -> MemberStatus.Role.OUTSIDER;
+            case MENDING -> MemberStatus.Role.MENDING;
+            case ROLE_UNSPECIFIED, UNRECOGNIZED -> MemberStatus.Role.OTHER;
+        };
     }
 
     private static MemberStatus.Standing standing(io.quorate.v1.Standing standing) {

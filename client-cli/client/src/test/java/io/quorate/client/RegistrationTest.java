@@ -48,13 +48,13 @@ final class RegistrationTest extends ClientCases {
     /** The cluster forgets a client that it does not hear of. */
     @Test
     void aRegistrationIsRenewedAgainAndAgain() {
-        new Registration(client().core, 1, 300).kept();
+        new Registration(client().core.routes().first(), 1, 300).kept();
         await(() -> cluster.member(1).asked() > 3);
     }
 
     @Test
     void aWriteThatFailsGivesItsNumberBack() {
-        var registration = new Registration(client().core, 1, 300);
+        var registration = new Registration(client().core.routes().first(), 1, 300);
         for (int i = 0; i <= Numbering.UNANSWERED_MAX; i++) {
             Registration.Numbered write = registration.next(RequestContext.getDefaultInstance());
             write.ending(new Waiting.Future<>()).failed(KvException.invalid("too long"));

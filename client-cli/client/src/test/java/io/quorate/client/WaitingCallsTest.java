@@ -66,9 +66,9 @@ final class WaitingCallsTest extends ClientCases {
                 List.of());
     }
 
-    private static Set<Core.Waits> waiting(Core core) {
-        var waiting = new CompletableFuture<Set<Core.Waits>>();
-        core.execute(() -> waiting.complete(Set.copyOf(core.waiting())));
+    private static Set<Group.Waits> waiting(Core core) {
+        var waiting = new CompletableFuture<Set<Group.Waits>>();
+        core.execute(() -> waiting.complete(Set.copyOf(core.routes().first().waiting())));
         return waiting.join();
     }
 }

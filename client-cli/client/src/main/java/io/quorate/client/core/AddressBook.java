@@ -3,7 +3,9 @@ package io.quorate.client.core;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,7 +40,16 @@ final class AddressBook {
     /** A bit for each endpoint that belongs to another cluster. */
     private long strangers;
 
+    private long clusterId;
+
+    /** The members' own client addresses, by node, as a member last told them. */
+    private Map<String, String> members = Map.of();
+
     AddressBook(List<String> addresses) {
+        if (addresses.isEmpty() || addresses.size() > Routing.ADDRESSES_MAX) {
+            throw new IllegalArgumentException(
+                    "1 to " + Routing.ADDRESSES_MAX + " endpoints, not " + addresses.size());
+        }
         for (String address : addresses) endpointOf(address);
         configured = endpoints.size();
     }
@@ -178,7 +189,24 @@ final class AddressBook {
     }
 
     /** The strangers' cluster is now the client's. */
-    void adoptStrangers() {
+    void adoptStrangers(long theirCluster) {
+        clusterId = theirCluster;
         strangers = 0;
+    }
+
+    long clusterId() {
+        return clusterId;
+    }
+
+    void met(long itsCluster) {
+        if (clusterId == 0) clusterId = itsCluster;
+    }
+
+    Map<String, String> members() {
+        return members;
+    }
+
+    void noteMembers(Map<String, String> addresses) {
+        members = new LinkedHashMap<>(addresses);
     }
 }

@@ -25,7 +25,7 @@ public record Floors(
         SortedMap<Integer, Floor> groups,
         SortedMap<String, SortedMap<String, Long>> vectors) {
 
-    /** The group that holds all consensus keyspaces today. */
+    /** The group that holds all keyspaces without a group of their own. */
     public static final int FIRST_GROUP = 1;
 
     /** The most quorum keyspaces of one session. */
@@ -55,8 +55,15 @@ public record Floors(
      * @param clusterId the cluster of the member that answered
      * @param epoch the epoch of its state
      * @param revision the revision that the write made or the read shows
+     * @param group the group whose changes the revision counts
      */
-    public record Place(long clusterId, long epoch, long revision) {}
+    public record Place(long clusterId, long epoch, long revision, int group) {
+
+        /** A place in group 1. */
+        public Place(long clusterId, long epoch, long revision) {
+            this(clusterId, epoch, revision, FIRST_GROUP);
+        }
+    }
 
     /** Copies the maps. */
     public Floors {
@@ -98,7 +105,7 @@ public record Floors(
         if (place.epoch() < epoch) return this;
         boolean goesOn = clusterId == place.clusterId() && epoch == place.epoch();
         SortedMap<Integer, Floor> next = goesOn ? new TreeMap<>(groups) : new TreeMap<>();
-        next.merge(FIRST_GROUP, floor, Floor::join);
+        next.merge(place.group(), floor, Floor::join);
         return new Floors(
                 place.clusterId(), place.epoch(), next, goesOn ? vectors : new TreeMap<>());
     }

@@ -100,4 +100,11 @@ public enum Reason {
     Remedy remedy() {
         return remedy;
     }
+
+    /** Whether this reason may pass, so that the same call can succeed later. */
+    public boolean mayPass() {
+        // Waiting neither takes a cancellation back, nor brings a write that the client has given
+        // up.
+        return remedy != Remedy.NONE && this != CANCELLED && this != SEQUENCE_SKIPPED;
+    }
 }

@@ -1,6 +1,5 @@
 package io.quorate.client.core;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,8 +7,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client knows about its cluster: the configured endpoints, those that members have named,
- * the leader, and how many calls wait. All calls share it. Owned by one thread.
+ * What a client knows about one group of its cluster: the leader, and how many calls wait for it.
+ * All calls to the group share it, and all groups share the endpoints: the configured ones, and
+ * those that members have named. Owned by one thread.
  */
 public final class Routing {
 
@@ -61,16 +61,11 @@ public final class Routing {
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
 
-    private long clusterId;
-
     /** The leader that this client cannot reach, so that members hand calls on to it; or empty. */
     private String unreachable = "";
 
     /** When to look for a way to that leader again. */
     private long handedOnUntilNanos;
-
-    /** The members' own client addresses, by node, as a member last told them. */
-    private Map<String, String> members = Map.of();
 
     private int waiting;
 
@@ -86,14 +81,19 @@ public final class Routing {
      * @param succeeded hears of each leader that answers writes after another one did
      */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
-        if (addresses.isEmpty() || addresses.size() > ADDRESSES_MAX) {
-            throw new IllegalArgumentException(
-                    "1 to " + ADDRESSES_MAX + " endpoints, not " + addresses.size());
-        }
-        this.book = new AddressBook(addresses);
-        this.configured = book.size();
+        this(new AddressBook(addresses), random, succeeded);
+    }
+
+    private Routing(AddressBook book, RandomGenerator random, Consumer<LeaderHint> succeeded) {
+        this.book = book;
+        this.configured = book.configured().size();
         this.random = random;
         this.succeeded = succeeded;
+    }
+
+    /** The routing of another group on the same members, which has a leader of its own. */
+    public Routing forAnotherGroup(Consumer<LeaderHint> itsSucceeded) {
+        return new Routing(book, random, itsSucceeded);
     }
 
     /**
@@ -113,10 +113,10 @@ public final class Routing {
      * when a configured endpoint is silent, because its own network may have other addresses.
      */
     public void learnMembers(Map<String, String> addresses) {
-        members = new LinkedHashMap<>(addresses);
+        book.noteMembers(addresses);
         for (Endpoint endpoint : configured()) {
             if (!book.nodeAt(endpoint).isEmpty()) continue;
-            members.forEach(
+            addresses.forEach(
                     (node, address) -> {
                         if (address.equals(endpoint.address())) book.noteNode(endpoint, node);
                     });
@@ -127,15 +127,15 @@ public final class Routing {
     /** Whether a member does not answer where the client knows it. It may have moved. */
     public boolean missesMember() {
         if (book.silent() == 0) return false;
-        return members.isEmpty() || book.isAnySilent(members.values());
+        return book.members().isEmpty() || book.isAnySilent(book.members().values());
     }
 
     /** Adds the members' own addresses. One that was at a silent endpoint takes its place. */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
             if (!book.isSilent(endpoint)) continue;
-            members.values().forEach(this::endpointOf);
-            String moved = members.getOrDefault(book.nodeAt(endpoint), "");
+            book.members().values().forEach(this::endpointOf);
+            String moved = book.members().getOrDefault(book.nodeAt(endpoint), "");
             if (!moved.isEmpty() && !moved.equals(endpoint.address())) alsoGiven(moved);
         }
     }
@@ -147,12 +147,12 @@ public final class Routing {
 
     /** The cluster for which requests are meant; 0 until a member has named it. */
     public long clusterId() {
-        return clusterId;
+        return book.clusterId();
     }
 
     /** A member has named its cluster. The first one decides. */
     public void met(long itsCluster) {
-        if (clusterId == 0) clusterId = itsCluster;
+        book.met(itsCluster);
     }
 
     /**
@@ -165,12 +165,11 @@ public final class Routing {
      */
     void noteOtherCluster(Endpoint endpoint, long itsCluster) {
         notLeading(endpoint);
-        if (itsCluster == clusterId) return;
+        if (itsCluster == clusterId()) return;
         book.noteStranger(endpoint);
         boolean isGiven = endpoint.index() < configured;
         if (itsCluster == 0 || !isGiven || book.trustsAny()) return;
-        clusterId = itsCluster;
-        book.adoptStrangers();
+        book.adoptStrangers(itsCluster);
     }
 
     /** The leader that the client last heard of. */

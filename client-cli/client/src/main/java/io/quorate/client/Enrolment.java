@@ -1,0 +1,39 @@
+package io.quorate.client;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The registrations of a client that writes exactly once: one with each group that it writes to,
+ * made when it is first needed. Owned by the event loop.
+ */
+final class Enrolment {
+
+    private final Map<Integer, Inquiry<Registration>> byGroup = new HashMap<>();
+    private volatile Optional<Registration> inFirst = Optional.empty();
+
+    /** The registration with group 1, if it is made. May be called from any thread. */
+    Optional<Registration> inFirst() {
+        return inFirst;
+    }
+
+    Inquiry<Registration> in(Group group) {
+        return byGroup.computeIfAbsent(
+                group.number(),
+                number ->
+                        new Inquiry<>(
+                                group.core(),
+                                (deadline, answer) -> register(group, deadline, answer)));
+    }
+
+    private void register(Group group, long deadlineNanos, Completion<Registration> answer) {
+        Consumer<Registration> take =
+                registration -> {
+                    if (group.number() == Groups.FIRST) inFirst = Optional.of(registration);
+                    answer.succeeded(registration);
+                };
+        group.registrations().take(deadlineNanos, take, answer::failed);
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorate.client;
+
+import io.grpc.Metadata;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Routing;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a client's calls to one group share: its leader, streams and registrations. Owned by the
+ * event loop.
+ */
+final class Group {
+
+    /** How many streams calls of one kind share at most. */
+    private static final int PIPES_MAX = 8;
+
+    /** A call that waits until another call has found the leader. */
+    interface Waits {
+
+        /** The leader is found. */
+        void leaderFound();
+    }
+
+    private final Core core;
+    private final int number;
+    private final Routing routing;
+    private final CallHeaders headers;
+    private final Map<CallKind, List<Pipe>> pipes = new EnumMap<>(CallKind.class);
+    private final Set<Waits> waiting = new LinkedHashSet<>();
+    private final Registrations registrations = new Registrations(this);
+
+    Group(Core core, int number, Routing routing) {
+        this.core = core;
+        this.number = number;
+        this.routing = routing;
+        this.headers = new CallHeaders(number);
+    }
+
+    Core core() {
+        return core;
+    }
+
+    int number() {
+        return number;
+    }
+
+    Routing routing() {
+        return routing;
+    }
+
+    Registrations registrations() {
+        return registrations;
+    }
+
+    /** The headers of a call that any member serves. */
+    Metadata headers(long clusterId) {
+        return headers.of(clusterId);
+    }
+
+    /** The headers of a call that asks for the leader, unless members hand it on. */
+    Metadata leadersHeaders(long nowNanos) {
+        long clusterId = routing.clusterId();
+        return routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId);
+    }
+
+    /**
+     * The stream that calls of one kind share, so that writes and reads do not wait for each other.
+     * If a stream is stuck, new calls take another one, up to a limit.
+     */
+    Pipe pipe(CallKind kind) {
+        List<Pipe> ofKind = pipes.computeIfAbsent(kind, itsKind -> new ArrayList<>());
+        for (Pipe pipe : ofKind) {
+            if (!pipe.isStuck()) return pipe;
+        }
+        if (ofKind.size() == PIPES_MAX) return ofKind.get(0);
+        var added = new Pipe(this, kind);
+        ofKind.add(added);
+        return added;
+    }
+
+    Set<Waits> waiting() {
+        return waiting;
+    }
+
+    void wakeWaiting() {
+        for (Waits each : List.copyOf(waiting)) each.leaderFound();
+    }
+
+    void close() {
+        pipes.values().forEach(ofKind -> ofKind.forEach(Pipe::close));
+    }
+}

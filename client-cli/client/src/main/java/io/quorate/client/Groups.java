@@ -1,0 +1,82 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Floors;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.ListGroupsRequest;
+import io.quorate.v1.ListGroupsResponse;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The consensus groups of a cluster. Each has its own log, leader, revisions and leases. {@link
+ * Keyspaces#createInNewGroup} makes one, and {@link KvClient#inGroup} speaks to one. Thread-safe.
+ */
+public final class Groups {
+
+    /** The group that holds the directory, and all keyspaces without a group of their own. */
+    public static final int FIRST = Floors.FIRST_GROUP;
+
+    private final KvClient client;
+
+    Groups(KvClient client) {
+        this.client = client.inGroup(FIRST);
+    }
+
+    /**
+     * The number of a keyspace's group.
+     *
+     * @throws KvException with {@code KEYSPACE_NOT_FOUND} if there is no such keyspace
+     */
+    public int of(String keyspace) {
+        Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
+        var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
+        return client.with(options).reach(Aim.CONFIRMED, Optional.empty());
+    }
+
+    /**
+     * Lists the groups as the nearest member knows them. This works without a majority too.
+     *
+     * @throws KvException if no member answers
+     */
+    public GroupList list() {
+        var method = GroupsGrpc.getListMethod();
+        var request = ListGroupsRequest.getDefaultInstance();
+        return client.await(() -> client.ask(CallKind.LOCAL_READ, method, request, Groups::all));
+    }
+
+    /**
+     * Lists the groups as one member knows them.
+     *
+     * @param address host:port of its client listener
+     */
+    public CompletableFuture<GroupList> listAsync(String address) {
+        var method = GroupsGrpc.getListMethod();
+        var request = ListGroupsRequest.getDefaultInstance();
+        return client.userFuture(client.askOne(address, method, request, Groups::all));
+    }
+
+    private static GroupList all(ListGroupsResponse response) {
+        return new GroupList(
+                Wire.header(response.getHeader()),
+                response.getGroupsList().stream().map(Groups::status).toList());
+    }
+
+    private static GroupStatus status(io.quorate.v1.Group group) {
+        return new GroupStatus(
+                group.getNumber(),
+                group.getKeyspace(),
+                group.getEngine(),
+                Wire.role(group.getRole()),
+                group.getLeader(),
+                group.getTerm(),
+                group.getRevision(),
+                group.getCommitIndex(),
+                group.getAppliedIndex(),
+                group.getStoreBytes(),
+                List.copyOf(group.getVotersList()));
+    }
+}

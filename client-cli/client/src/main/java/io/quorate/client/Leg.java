@@ -1,0 +1,68 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.CallMachine;
+
+import java.util.Optional;
+
+/** The part of a call that goes to one group. */
+interface Leg {
+
+    Group group();
+
+    /** The client's registration with that group, if the call needs one. */
+    Optional<Registration> registration();
+
+    /** When the whole call ends. */
+    long deadlineNanos();
+
+    /**
+     * Higher for a call that the event loop took later, or equal if none can overtake the other.
+     */
+    long turn();
+
+    /**
+     * This leg has failed. Returns whether the call goes on in another group. If not, the leg tells
+     * the caller.
+     */
+    boolean movesOn(KvException why);
+
+    default CallMachine machine(CallKind kind) {
+        return new CallMachine(group().routing(), kind, deadlineNanos());
+    }
+
+    /** Passes the end of this leg on to the caller, if it is the end of the call. */
+    default <T> Completion<T> ending(Completion<T> caller) {
+        return new Completion<>() {
+            @Override
+            public void succeeded(T result) {
+                caller.succeeded(result);
+            }
+
+            @Override
+            public void failed(KvException why) {
+                if (!movesOn(why)) caller.failed(why);
+            }
+        };
+    }
+
+    /** The only leg of a call whose group is certain. */
+    record Only(Group group, Optional<Registration> registration, long deadlineNanos)
+            implements Leg {
+
+        @Override
+        public long turn() {
+            return 0;
+        }
+
+        @Override
+        public boolean movesOn(KvException why) {
+            return false;
+        }
+
+        @Override
+        public <T> Completion<T> ending(Completion<T> caller) {
+            return caller;
+        }
+    }
+}

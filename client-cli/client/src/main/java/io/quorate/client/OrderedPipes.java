@@ -1,0 +1,39 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Reason;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The stream of a {@link Pipeline}, and those that follow it if its keyspace is made again in
+ * another group. Thread-safe.
+ */
+final class OrderedPipes {
+
+    private final Map<Integer, Pipe> pipes = new HashMap<>();
+    private final Map<Integer, Long> lastTurns = new HashMap<>();
+    private boolean isClosed;
+
+    /**
+     * The stream for an operation.
+     *
+     * @throws KvException if a later operation has reached the group first
+     */
+    synchronized Pipe of(Leg leg) {
+        if (isClosed) throw KvException.notDone(Reason.CANCELLED, "the pipeline is closed");
+        int group = leg.group().number();
+        if (lastTurns.merge(group, leg.turn(), Math::max) > leg.turn()) {
+            throw KvException.notDone(Reason.KEYSPACE_NOT_FOUND, "the keyspace was deleted");
+        }
+        return pipes.computeIfAbsent(
+                group, number -> new Pipe(leg.group(), CallKind.LINEARIZABLE_READ));
+    }
+
+    /** Called on the event loop. */
+    synchronized void close() {
+        isClosed = true;
+        pipes.values().forEach(Pipe::close);
+    }
+}

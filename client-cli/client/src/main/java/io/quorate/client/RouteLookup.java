@@ -1,0 +1,77 @@
+package io.quorate.client;
+
+import io.grpc.ClientCall;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Input;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.KeyspaceResponse;
+import io.quorate.v1.KeyspaceRoute;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+
+/**
+ * Asks group 1 to describe a keyspace. Both its answer and its refusal name the keyspace's group.
+ */
+final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
+
+    private final Completion<Integer> found;
+    private KeyspaceResponse answer = KeyspaceResponse.getDefaultInstance();
+    private Optional<KeyspaceRoute> elsewhere = Optional.empty();
+
+    RouteLookup(
+            Group first,
+            String keyspace,
+            ConsistencyLevel level,
+            long deadlineNanos,
+            Completion<Integer> found) {
+        super(
+                first,
+                KeyspacesGrpc.getDescribeMethod(),
+                DescribeKeyspaceRequest.newBuilder()
+                        .setName(keyspace)
+                        .setContext(RequestContext.newBuilder().setLevel(level))
+                        .build(),
+                new CallMachine(first.routing(), CallKind.LINEARIZABLE_READ, deadlineNanos));
+        this.found = found;
+    }
+
+    @Override
+    void begun(ClientCall<DescribeKeyspaceRequest, KeyspaceResponse> newAttempt) {
+        answer = KeyspaceResponse.getDefaultInstance();
+    }
+
+    @Override
+    public void onMessage(KeyspaceResponse message) {
+        answer = message;
+    }
+
+    @Override
+    void routed(KeyspaceRoute route) {
+        elsewhere = Optional.of(route);
+    }
+
+    @Override
+    Input ended() {
+        if (!answer.hasHeader()) return UnaryCall.NO_ANSWER;
+        core().routing().met(answer.getHeader().getClusterId());
+        return new Input.Answered(answer.getHeader().getNode());
+    }
+
+    @Override
+    void succeeded() {
+        found.succeeded(Wire.group(answer.getKeyspace().getGroup()));
+    }
+
+    /** A server that cannot describe keyspaces has no groups either. */
+    @Override
+    void failed(KvException why) {
+        if (elsewhere.isPresent()) found.succeeded(Wire.group(elsewhere.get().getGroup()));
+        else if (why.reason() == Reason.UNSUPPORTED) found.succeeded(Groups.FIRST);
+        else found.failed(why);
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorate.client;
+
+import io.grpc.Context;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A call on its way to the group of its keyspace. If a group says that the keyspace is not there,
+ * and has done nothing, the call is made anew for the group that has it now. It asks no group
+ * twice. Runs on the client's event loop.
+ *
+ * @param <C> the call within one group
+ */
+final class Routed<C extends Undertaking> implements Undertaking, Leg {
+
+    private final Core core;
+    private final RequestOptions options;
+    private final Aim aim;
+    private final Optional<Enrolment> enrolment;
+    private final Function<Leg, C> maker;
+    private final Consumer<KvException> failed;
+    private final Context callerContext;
+    private final long deadlineNanos;
+    private Map<Integer, KvException> refusals = Map.of();
+    private Optional<Inquiry<?>.Waiter> waiter = Optional.empty();
+    private Optional<Registration> registration = Optional.empty();
+    private Optional<C> call = Optional.empty();
+    private Group group;
+    private long turn;
+    private boolean isCancelled;
+
+    /**
+     * @param enrolment present if the call needs a registration
+     * @param maker may throw a {@link KvException}
+     * @param failed hears if the call fails before or between its legs
+     */
+    Routed(
+            Core core,
+            RequestOptions options,
+            Aim aim,
+            Optional<Enrolment> enrolment,
+            Function<Leg, C> maker,
+            Consumer<KvException> failed) {
+        this.core = core;
+        this.options = options;
+        this.aim = aim;
+        this.enrolment = enrolment;
+        this.maker = maker;
+        this.failed = failed;
+        this.callerContext = core.callerContext();
+        this.deadlineNanos = System.nanoTime() + options.timeoutNanos();
+    }
+
+    @Override
+    public void begin() {
+        core.execute(this);
+    }
+
+    @Override
+    public void run() {
+        if (core.isClosed()) {
+            failed.accept(KvException.of(Call.CLIENT_IS_CLOSED));
+            return;
+        }
+        turn = core.routes().nextTurn();
+        OptionalInt given = options.group();
+        if (given.isPresent()) enter(given.getAsInt());
+        else if (triesFirstGroup()) enter(Groups.FIRST);
+        else find();
+    }
+
+    /**
+     * A guess saves a keyspace of group 1 the lookup. But a crowd should not be refused one by one.
+     */
+    private boolean triesFirstGroup() {
+        return switch (aim) {
+            case GUESSED ->
+                    !core.isBatchingWorthwhile()
+                            && core.routes().known(options.keyspace()).isEmpty();
+            case BY_DIRECTORY -> true;
+            case KNOWN, CONFIRMED -> false;
+        };
+    }
+
+    private void find() {
+        Routes routes = core.routes();
+        String keyspace = options.keyspace();
+        await(aim == Aim.CONFIRMED ? routes.confirmed(keyspace) : routes.of(keyspace), this::enter);
+    }
+
+    private void enter(int number) {
+        if (refusals.containsKey(number)) {
+            failed.accept(refusals.get(number));
+            return;
+        }
+        group = core.routes().group(number);
+        if (enrolment.isPresent()) await(enrolment.get().in(group), this::registered);
+        else leave();
+    }
+
+    private void registered(Registration there) {
+        registration = Optional.of(there);
+        leave();
+    }
+
+    private <T> void await(Inquiry<T> inquiry, Consumer<T> then) {
+        Optional<T> known = inquiry.known();
+        if (known.isPresent()) {
+            then.accept(known.get());
+            return;
+        }
+        Inquiry<T>.Waiter waiting = inquiry.new Waiter(deadlineNanos, then, this::unanswered);
+        waiter = Optional.of(waiting);
+        waiting.begin();
+    }
+
+    /** Without a group the lookup has failed, and with one the registration. */
+    private void unanswered(KvException why) {
+        if (group == null || !movesOn(why)) failed.accept(why);
+    }
+
+    private void leave() {
+        Context before = callerContext.attach();
+        try {
+            call = Optional.of(maker.apply(this));
+        } catch (KvException notSent) {
+            failed.accept(notSent);
+        } finally {
+            callerContext.detach(before);
+        }
+        call.ifPresent(Undertaking::run);
+    }
+
+    @Override
+    public boolean movesOn(KvException why) {
+        if (why.reason() != Reason.KEYSPACE_NOT_FOUND || options.group().isPresent()) return false;
+        int asked = group.number();
+        core.routes().forget(options.keyspace(), asked);
+        boolean isNowhere =
+                asked == Groups.FIRST && core.routes().known(options.keyspace()).isEmpty();
+        if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
+        refusals = new HashMap<>(refusals);
+        refusals.put(asked, why);
+        group = null;
+        call = Optional.empty();
+        find();
+        return true;
+    }
+
+    /** Tells the current leg something, if there is one. May be called from any thread. */
+    void tell(Consumer<C> news) {
+        core.execute(() -> call.ifPresent(news));
+    }
+
+    @Override
+    public void cancelFromOutside() {
+        if (!core.isClosed()) core.execute(this::cancel);
+    }
+
+    private void cancel() {
+        isCancelled = true;
+        waiter.ifPresent(waiting -> waiting.cancel());
+        call.ifPresent(Undertaking::cancelFromOutside);
+    }
+
+    @Override
+    public Group group() {
+        return group;
+    }
+
+    @Override
+    public Optional<Registration> registration() {
+        return registration;
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public long turn() {
+        return turn;
+    }
+}

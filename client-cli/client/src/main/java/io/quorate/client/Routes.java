@@ -1,0 +1,105 @@
+package io.quorate.client;
+
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Routing;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.KeyspaceRoute;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The groups that a client has met, and which keyspace lives in which. Owned by the event loop. */
+final class Routes {
+
+    /** With so many names or groups, most have ended, and the client forgets them all. */
+    private static final int REMEMBERED_MAX = 16_384;
+
+    private final Core core;
+    private final Group first;
+    private final Map<Integer, Group> others = new HashMap<>();
+    private final Map<String, Inquiry<Integer>> keyspaces = new HashMap<>();
+    private long clusterId;
+    private long turns;
+
+    Routes(Core core, Routing ofFirst) {
+        this.core = core;
+        this.first = new Group(core, Groups.FIRST, ofFirst);
+    }
+
+    /** Group 1. May be called from any thread. */
+    Group first() {
+        return first;
+    }
+
+    Group group(int number) {
+        return number == Groups.FIRST ? first : others.computeIfAbsent(number, this::met);
+    }
+
+    private Group met(int number) {
+        Consumer<LeaderHint> log =
+                leader ->
+                        Log.info(
+                                "Group {} has a new leader: {} at {}",
+                                number,
+                                leader.node(),
+                                leader.address());
+        return new Group(core, number, first.routing().forAnotherGroup(log));
+    }
+
+    /** The next {@link Leg#turn}. */
+    long nextTurn() {
+        return ++turns;
+    }
+
+    /** The remembered group of a keyspace. */
+    Optional<Integer> known(String keyspace) {
+        return of(keyspace).known();
+    }
+
+    /** The group of a keyspace. Looking it up needs no majority. */
+    Inquiry<Integer> of(String keyspace) {
+        forgetOutdated();
+        return keyspaces.computeIfAbsent(keyspace, name -> lookUp(name, ConsistencyLevel.EVENTUAL));
+    }
+
+    /** The group of a keyspace, whatever the client remembers. */
+    Inquiry<Integer> confirmed(String keyspace) {
+        return lookUp(keyspace, ConsistencyLevel.LINEARIZABLE);
+    }
+
+    private Inquiry<Integer> lookUp(String keyspace, ConsistencyLevel level) {
+        return new Inquiry<>(
+                core,
+                (deadline, answer) ->
+                        new RouteLookup(first, keyspace, level, deadline, answer).asUpkeep().run());
+    }
+
+    /** A cluster that replaces this one, as after a restore, may number its groups otherwise. */
+    private void forgetOutdated() {
+        long now = first.routing().clusterId();
+        boolean isReplaced = clusterId != 0 && clusterId != now;
+        clusterId = now;
+        if (isReplaced || keyspaces.size() + others.size() > REMEMBERED_MAX) {
+            keyspaces.clear();
+            others.clear();
+        }
+    }
+
+    /** A member has said where a keyspace lives. */
+    void learn(KeyspaceRoute route) {
+        of(route.getKeyspace()).learn(Wire.group(route.getGroup()));
+    }
+
+    /** A group does not hold a keyspace. */
+    void forget(String keyspace, int group) {
+        if (known(keyspace).equals(Optional.of(group))) of(keyspace).forget();
+    }
+
+    void close() {
+        first.close();
+        List.copyOf(others.values()).forEach(Group::close);
+    }
+}
