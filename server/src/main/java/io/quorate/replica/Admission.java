@@ -113,6 +113,7 @@ final class Admission {
                     case EVENTUAL -> answer.failed(overloaded);
                 }
             }
+            case Arrival.RingCall call -> call.refuse(overloaded);
             case Arrival.Reading atAnybody -> atAnybody.answer().failed(overloaded);
         }
     }

@@ -2,6 +2,8 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.MembershipChange;
@@ -28,6 +30,7 @@ public sealed interface Arrival {
                 case Write write -> write.answer().failed(why);
                 case Change change -> change.answer().failed(why);
                 case Transfer transfer -> transfer.answer().failed(why);
+                case RingCall call -> call.answer().failed(why);
                 case Reading reading -> reading.answer().failed(why);
             }
         }
@@ -40,6 +43,12 @@ public sealed interface Arrival {
      *     nothing checks it after this point
      */
     record Write(Bytes command, WriteAnswer answer) implements Request {}
+
+    /** A request to a quorum keyspace. */
+    record RingCall(Call call, RingAnswer answer) implements Request {}
+
+    /** Something changed around a quorum keyspace. Consensus groups ignore it. */
+    record AroundRing(Surroundings news) implements Arrival {}
 
     /** A change of the membership. */
     record Change(MembershipChange change, ChangeAnswer answer) implements Request {}

@@ -216,6 +216,8 @@ public final class Replica implements Resident {
                 compaction.room(room.hasRoom());
             }
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
+            case Arrival.RingCall call -> call.refuse(new Failure.NoState());
+            case Arrival.AroundRing _ -> {}
             case Arrival.Stop _ -> stop();
         }
     }

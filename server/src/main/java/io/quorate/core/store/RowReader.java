@@ -3,6 +3,13 @@ package io.quorate.core.store;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
 /**
  * Reads an encoded row or command from front to back. If the input ends too early or is not in
  * canonical form, this system cannot have written it, and the reader throws an {@link
@@ -12,11 +19,30 @@ public final class RowReader {
 
     private final Bytes row;
     private final String what;
+    private boolean isTrusted = true;
     private int at;
 
     public RowReader(Bytes row, String what) {
         this.row = row;
         this.what = what;
+    }
+
+    /**
+     * Decodes bytes that may be anything, such as those from the network.
+     *
+     * @param decoder may throw an {@link IllegalArgumentException}
+     * @return empty unless the bytes are exactly one well-formed value
+     */
+    public static <T> Optional<T> untrusted(Bytes bytes, Function<RowReader, T> decoder) {
+        var from = new RowReader(bytes, "the input");
+        from.isTrusted = false;
+        try {
+            T value = decoder.apply(from);
+            from.end();
+            return Optional.of(value);
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
     }
 
     /** The next byte, 0 to 255. */
@@ -66,6 +92,33 @@ public final class RowReader {
         return take(intVarint());
     }
 
+    /** The next text. */
+    public String text() {
+        return new String(sized().toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** The next constant, which is one of these. */
+    public <T> T choice(T[] constants) {
+        int position = unsignedByte();
+        if (position >= constants.length) throw broken("has the unknown constant " + position);
+        return constants[position];
+    }
+
+    /** The next list, of which {@code element} reads each element. */
+    public <T> List<T> list(int sizeMax, Supplier<T> element) {
+        int size = intVarint();
+        if (size > sizeMax) throw broken("has a list of " + size);
+        List<T> elements = new ArrayList<>();
+        while (elements.size() < size) elements.add(element.get());
+        return elements;
+    }
+
+    /** The next list of at most one element. */
+    public <T> Optional<T> optional(Supplier<T> element) {
+        List<T> one = list(1, element);
+        return one.isEmpty() ? Optional.empty() : Optional.of(one.getFirst());
+    }
+
     /** All bytes that are left, sharing the row's array. */
     public Bytes rest() {
         return take(row.size() - at);
@@ -77,6 +130,7 @@ public final class RowReader {
     }
 
     public InvariantViolation broken(String how) {
+        if (!isTrusted) throw new IllegalArgumentException(what + " " + how);
         return new InvariantViolation(what + " " + how + ", at byte " + at + " of " + row);
     }
 

@@ -3,6 +3,10 @@ package io.quorate.core.store;
 import io.quorate.core.Bytes;
 
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Writes an encoded row or command from front to back; {@link RowReader} reads it. */
 public final class RowWriter {
@@ -38,6 +42,29 @@ public final class RowWriter {
         System.arraycopy(bytes.array(), bytes.arrayOffset(), to, at, bytes.size());
         at += bytes.size();
         return this;
+    }
+
+    /** A text in UTF-8, with its length before it. */
+    public RowWriter text(String text) {
+        return sized(Bytes.utf8(text));
+    }
+
+    /** A constant by its position, so its type may only grow at the end. */
+    @SuppressWarnings("EnumOrdinal")
+    public RowWriter choice(Enum<?> constant) {
+        return unsignedByte(constant.ordinal());
+    }
+
+    /** The number of elements, and then what {@code element} writes for each. */
+    public <T> RowWriter list(Collection<T> elements, Consumer<T> element) {
+        varint(elements.size());
+        elements.forEach(element);
+        return this;
+    }
+
+    /** A list of at most one element. */
+    public <T> RowWriter optional(Optional<T> value, Consumer<T> element) {
+        return list(value.map(List::of).orElse(List.of()), element);
     }
 
     /** What was written. */

@@ -1,0 +1,62 @@
+package io.quorate.core.causal;
+
+/**
+ * The name of one write: the seat of the replica that coordinated it, that replica's life, and a
+ * counter. Each start of a replica begins a new life. So a replica whose disk went back in time
+ * gives no dot twice, even if it cannot know what has happened.
+ *
+ * @param number 8 bits of seat, 31 of life and 24 of counter. A counter that runs over continues in
+ *     the next life
+ */
+public record Dot(long number) implements Comparable<Dot> {
+
+    /** The most seats that a ring can ever have. */
+    public static final int SEATS_MAX = 255;
+
+    /** The number of lives of a seat. */
+    public static final long LIVES = 1L << 31;
+
+    static final long PER_LIFE = 1L << 24;
+    static final long PER_SEAT = LIVES * PER_LIFE;
+    static final long END = SEATS_MAX * PER_SEAT;
+
+    public Dot {
+        if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
+    }
+
+    /** The first dot of a life. */
+    public static Dot first(int seat, long life) {
+        return new Dot(seat * PER_SEAT + life * PER_LIFE);
+    }
+
+    public int seat() {
+        return (int) (number / PER_SEAT);
+    }
+
+    public long life() {
+        return number % PER_SEAT / PER_LIFE;
+    }
+
+    public Dot next() {
+        return new Dot(number + 1);
+    }
+
+    /** As in {@code n1.10r5k2:42}: the 42nd write that n1 coordinated in that life. */
+    String named(String replica) {
+        return replica
+                + "."
+                + Long.toString(life(), Character.MAX_RADIX)
+                + ":"
+                + (number % PER_LIFE + 1);
+    }
+
+    @Override
+    public int compareTo(Dot other) {
+        return Long.compare(number, other.number);
+    }
+
+    @Override
+    public String toString() {
+        return named("#" + seat());
+    }
+}

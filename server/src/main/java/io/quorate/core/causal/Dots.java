@@ -1,0 +1,222 @@
+package io.quorate.core.causal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * A set of dots, kept as runs. It serves as a replica's clock, a row's context and a session's
+ * floor. With one run for each replica it is a version vector.
+ */
+public final class Dots {
+
+    public static final Dots NONE = new Dots(new long[0]);
+
+    /** The dots with the numbers from one to before another. */
+    public record Run(long from, long to) {
+
+        public Dot first() {
+            return new Dot(from);
+        }
+
+        public Dot last() {
+            return new Dot(to - 1);
+        }
+
+        /** Whether its last dot is the last that a life can have. */
+        public boolean endsALife() {
+            return to % Dot.PER_LIFE == 0;
+        }
+
+        /** The part of it that lies in the life of its last dot. */
+        public Run inLastLife() {
+            return new Run(Math.max(from, lifeStart(to - 1)), to);
+        }
+    }
+
+    private interface Rule {
+        boolean keeps(boolean isInThis, boolean isInOther);
+    }
+
+    /** Strictly ascending: where the first run begins, where it ends, where the second begins. */
+    private final long[] bounds;
+
+    private Dots(long[] bounds) {
+        this.bounds = bounds;
+    }
+
+    public static Dots of(Dot dot) {
+        return new Dots(new long[] {dot.number(), dot.number() + 1});
+    }
+
+    /**
+     * The union of runs, which may be empty, overlap and come in any order.
+     *
+     * @throws IllegalArgumentException if a run goes backwards or has numbers that no dot has
+     */
+    public static Dots of(List<Run> runs) {
+        List<Run> sorted = new ArrayList<>(runs);
+        sorted.sort(Comparator.comparingLong(Run::from));
+        long[] bounds = new long[2 * sorted.size()];
+        int size = 0;
+        for (Run run : sorted) {
+            if (run.from < 0 || run.from > run.to || run.to > Dot.END) {
+                throw new IllegalArgumentException("no run of dots: " + run);
+            }
+            if (size > 0 && run.from <= bounds[size - 1]) {
+                bounds[size - 1] = Math.max(bounds[size - 1], run.to);
+            } else if (run.from < run.to) {
+                bounds[size++] = run.from;
+                bounds[size++] = run.to;
+            }
+        }
+        return new Dots(Arrays.copyOf(bounds, size));
+    }
+
+    /** All dots that a seat can give. */
+    public static Dots ofSeat(int seat) {
+        return before(seat, Dot.LIVES);
+    }
+
+    /** All dots that a seat can give before a life. */
+    public static Dots before(int seat, long life) {
+        long from = seat * Dot.PER_SEAT;
+        return of(List.of(new Run(from, from + life * Dot.PER_LIFE)));
+    }
+
+    /** Ascending, with a gap between any two. */
+    public List<Run> runs() {
+        List<Run> runs = new ArrayList<>(runCount());
+        for (int i = 0; i < bounds.length; i += 2) runs.add(new Run(bounds[i], bounds[i + 1]));
+        return runs;
+    }
+
+    public int runCount() {
+        return bounds.length / 2;
+    }
+
+    /** The number of dots. */
+    public long size() {
+        long size = 0;
+        for (int i = 0; i < bounds.length; i += 2) size += bounds[i + 1] - bounds[i];
+        return size;
+    }
+
+    /** At least the size of its encoding. */
+    public int bytes() {
+        return 3 + 9 * bounds.length;
+    }
+
+    public boolean isEmpty() {
+        return bounds.length == 0;
+    }
+
+    public boolean covers(Dot dot) {
+        return covers(dot.number(), dot.number() + 1);
+    }
+
+    public boolean covers(Dots other) {
+        for (int i = 0; i < other.bounds.length; i += 2) {
+            if (!covers(other.bounds[i], other.bounds[i + 1])) return false;
+        }
+        return true;
+    }
+
+    private boolean covers(long from, long to) {
+        int above = Math.abs(Arrays.binarySearch(bounds, from) + 1);
+        return above % 2 == 1 && to <= bounds[above];
+    }
+
+    /** Whether a dot is in both. */
+    public boolean meets(Dots other) {
+        return !within(other).isEmpty();
+    }
+
+    public Dots with(Dot dot) {
+        return covers(dot) ? this : with(of(dot));
+    }
+
+    /** The union. */
+    public Dots with(Dots other) {
+        return combine(other, (here, there) -> here || there);
+    }
+
+    /** The difference. */
+    public Dots without(Dots other) {
+        return combine(other, (here, there) -> here && !there);
+    }
+
+    /** The intersection. */
+    public Dots within(Dots other) {
+        return combine(other, (here, there) -> here && there);
+    }
+
+    private Dots combine(Dots other, Rule rule) {
+        long[] result = new long[bounds.length + other.bounds.length];
+        int size = 0;
+        int here = 0;
+        int there = 0;
+        while (here + there < result.length) {
+            long at = Math.min(bound(here), other.bound(there));
+            if (bound(here) == at) here++;
+            if (other.bound(there) == at) there++;
+            if (rule.keeps(here % 2 == 1, there % 2 == 1) != (size % 2 == 1)) result[size++] = at;
+        }
+        return new Dots(Arrays.copyOf(result, size));
+    }
+
+    private long bound(int index) {
+        return index < bounds.length ? bounds[index] : Long.MAX_VALUE;
+    }
+
+    /** The whole runs that another set does not cover. Unlike a difference, this splits none. */
+    public Dots beyond(Dots other) {
+        if (other.covers(this)) return NONE;
+        List<Run> runs = runs();
+        runs.removeIf(run -> other.covers(run.from, run.to));
+        return of(runs);
+    }
+
+    /** The dots of each life up to its first gap. Lost messages add no runs to this set. */
+    public Dots base() {
+        return startingAt(Dot.PER_LIFE - 1);
+    }
+
+    /** With all earlier dots of the same lives. */
+    public Dots gapless() {
+        return startingAt(0);
+    }
+
+    /** Moves the start of each run ahead by some dots, and then back to the start of that life. */
+    private Dots startingAt(long ahead) {
+        boolean isAligned = true;
+        for (int i = 0; i < bounds.length; i += 2) isAligned &= bounds[i] == lifeStart(bounds[i]);
+        if (isAligned) return this;
+        List<Run> runs = runs();
+        runs.replaceAll(run -> new Run(Math.min(lifeStart(run.from + ahead), run.to), run.to));
+        return of(runs);
+    }
+
+    private static long lifeStart(long number) {
+        return number - number % Dot.PER_LIFE;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Dots that && Arrays.equals(bounds, that.bounds);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bounds);
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringJoiner(" ", "{", "}");
+        for (Run run : runs()) text.add(run.first() + "-" + run.last());
+        return text.toString();
+    }
+}

@@ -1,0 +1,169 @@
+package io.quorate.core.causal;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The replicas of a quorum keyspace, as the directory has decided them.
+ *
+ * @param secret random bytes that seal the contexts of clients; never shown to a client
+ * @param edition grows with each change
+ * @param seats one for each replica that the ring has ever had. Dots name them by index
+ */
+public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat> seats) {
+
+    public static final int SECRET_BYTES = 16;
+
+    /** More editions than a ring's seats allow. So a restored ring is newer than all before it. */
+    private static final long RESTORE_EDITIONS = 4L * Dot.SEATS_MAX;
+
+    /** A seat passes through these in order, and may skip some. */
+    public enum Stage {
+        /** It still merges the rows of the others. */
+        NEW,
+        FULL,
+        /** It is no member any more, and only hands over what it has. */
+        LEAVING,
+        GONE;
+
+        public boolean isReplica() {
+            return this == NEW || this == FULL;
+        }
+    }
+
+    public record Seat(NodeId node, Stage stage) {}
+
+    public Ring {
+        seats = List.copyOf(seats);
+        if (secret.size() != SECRET_BYTES || seats.size() > Dot.SEATS_MAX) {
+            throw new IllegalArgumentException("a ring has a bad secret or too many seats");
+        }
+    }
+
+    /**
+     * A new ring on some of the members. The secret chooses them, so that rings spread.
+     *
+     * @throws IllegalArgumentException with a message for users, if there are too few members
+     */
+    public static Ring found(RingSettings settings, Bytes secret, Collection<NodeId> members) {
+        if (members.size() < settings.copies()) {
+            throw new IllegalArgumentException(
+                    settings.copies()
+                            + " copies need as many voting members, and the cluster has "
+                            + members.size());
+        }
+        var empty = new Ring(settings, secret, 0, List.of());
+        return empty.with(empty.following(members, Stage.FULL));
+    }
+
+    /**
+     * The ring after a change; an equal ring if the change has no effect.
+     *
+     * @param members the cluster's voters, at the place of the change in the directory's log
+     */
+    public Ring after(RingChange change, Collection<NodeId> members) {
+        return with(
+                switch (change) {
+                    case RingChange.Follow() -> following(members, Stage.NEW);
+                    case RingChange.Joined(int seat) -> moving(seat, Stage.NEW, Stage.FULL);
+                    case RingChange.Left(int seat) -> moving(seat, Stage.LEAVING, Stage.GONE);
+                });
+    }
+
+    private Ring with(List<Seat> next) {
+        return next.equals(seats) ? this : new Ring(settings, secret, edition + 1, next);
+    }
+
+    private List<Seat> following(Collection<NodeId> members, Stage ofNewcomers) {
+        if (members.isEmpty()) return seats;
+        List<Seat> next = new ArrayList<>();
+        int free = settings.copies();
+        for (Seat seat : seats) {
+            boolean leaves = seat.stage.isReplica() && !members.contains(seat.node);
+            next.add(leaves ? new Seat(seat.node, Stage.LEAVING) : seat);
+            if (next.getLast().stage.isReplica()) free--;
+        }
+        List<NodeId> spare = new ArrayList<>(new TreeSet<>(members));
+        spare.removeAll(holders());
+        Collections.rotate(spare, secret.at(0));
+        spare.stream()
+                .limit(Math.clamp(free, 0, Dot.SEATS_MAX - seats.size()))
+                .forEach(node -> next.add(new Seat(node, ofNewcomers)));
+        return next;
+    }
+
+    private List<Seat> moving(int seat, Stage from, Stage to) {
+        if (seat < 0 || seat >= seats.size() || seats.get(seat).stage != from) return seats;
+        List<Seat> next = new ArrayList<>(seats);
+        next.set(seat, new Seat(seats.get(seat).node, to));
+        return next;
+    }
+
+    /** The ring of a restored cluster. Its members take new seats, and merge what they have. */
+    public Ring restored() {
+        List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
+        return new Ring(settings, secret, edition + RESTORE_EDITIONS, gone);
+    }
+
+    /** Whether nothing is left to change for these voters. */
+    public boolean hasFollowed(Collection<NodeId> members) {
+        return following(members, Stage.NEW).equals(seats) && holders().equals(at(Stage.FULL));
+    }
+
+    /**
+     * The nodes that get every write. Fewer than the copies if the cluster has become too small.
+     */
+    public List<NodeId> replicas() {
+        return nodes(Stage::isReplica);
+    }
+
+    /** The replicas, and the nodes that are leaving. */
+    public List<NodeId> holders() {
+        return nodes(stage -> stage != Stage.GONE);
+    }
+
+    public List<NodeId> at(Stage stage) {
+        return nodes(stage::equals);
+    }
+
+    private List<NodeId> nodes(Predicate<Stage> counts) {
+        List<NodeId> nodes = new ArrayList<>();
+        for (Seat seat : seats) {
+            if (counts.test(seat.stage)) nodes.add(seat.node);
+        }
+        return nodes;
+    }
+
+    /** The seat of a holder. */
+    public OptionalInt seatOf(NodeId node) {
+        for (int index = seats.size() - 1; index >= 0; index--) {
+            Seat seat = seats.get(index);
+            if (seat.stage != Stage.GONE && seat.node.equals(node)) return OptionalInt.of(index);
+        }
+        return OptionalInt.empty();
+    }
+
+    /** A dot as people read it, as in {@code n1.10r5k2:42}. */
+    public String name(Dot dot) {
+        if (dot.seat() >= seats.size()) return dot.toString();
+        return dot.named(seats.get(dot.seat()).node.name());
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringJoiner(", ", "edition " + edition + ": ", "");
+        for (Seat seat : seats) {
+            if (seat.stage != Stage.GONE) text.add(seat.node + " " + seat.stage);
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.core.causal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * What is known of one key: the dotted causal container of Gonçalves and others, "Concise
+ * Server-Wide Causality Management for Eventually Consistent Data Stores", 2015.
+ *
+ * @param siblings ascending by dot
+ * @param context each write of this key with one of these dots is a sibling or was superseded
+ */
+public record Row(List<Sibling> siblings, Dots context) {
+
+    public static final Row NONE = new Row(List.of(), Dots.NONE);
+
+    public Row {
+        siblings = List.copyOf(siblings);
+        for (int i = 1; i < siblings.size(); i++) {
+            if (siblings.get(i - 1).dot().compareTo(siblings.get(i).dot()) >= 0) {
+                throw new IllegalArgumentException("siblings are out of order");
+            }
+        }
+    }
+
+    /** The row of one write, which supersedes what its writer has seen. */
+    public static Row of(Sibling write, Dots seen) {
+        return new Row(List.of(write), seen.with(write.dot()));
+    }
+
+    /** Keeps each sibling that both rows have or the other has not seen: the paper's sync. */
+    public Row merge(Row other) {
+        Dots shared = dots().within(other.dots());
+        SortedMap<Dot, Sibling> kept = new TreeMap<>();
+        for (Sibling theirs : other.siblings) {
+            if (!context.covers(theirs.dot())) kept.put(theirs.dot(), theirs);
+        }
+        for (Sibling ours : siblings) {
+            Dot dot = ours.dot();
+            if (shared.covers(dot) || !other.context.covers(dot)) kept.put(dot, ours);
+        }
+        return new Row(List.copyOf(kept.values()), context.with(other.context));
+    }
+
+    /** As it is stored by a replica whose clock has this base. */
+    public Row strip(Dots base) {
+        return new Row(siblings, context.beyond(base));
+    }
+
+    /** As it is merged, if it was stored by a replica whose clock now has this base. */
+    public Row fill(Dots base) {
+        Dots filled = context.with(base);
+        for (Sibling sibling : siblings) filled = filled.with(sibling.dot());
+        return new Row(siblings, filled);
+    }
+
+    /** With only some of its siblings. The others count as superseded. */
+    public Row keeping(Predicate<Sibling> stays) {
+        List<Sibling> kept = new ArrayList<>(siblings);
+        return kept.removeIf(stays.negate()) ? new Row(kept, context) : this;
+    }
+
+    /** The siblings that are no deletes. */
+    public List<Sibling> values() {
+        return keeping(sibling -> !sibling.isDelete()).siblings;
+    }
+
+    /** Whether a stored row has something that a replica will not need for ever. */
+    public boolean hasRemains() {
+        return siblings.isEmpty() ? !context.isEmpty() : values().size() < siblings.size();
+    }
+
+    /** The dots of the siblings. */
+    public Dots dots() {
+        Dots dots = Dots.NONE;
+        for (Sibling sibling : siblings) dots = dots.with(sibling.dot());
+        return dots;
+    }
+
+    /** At least the size of its encoding. */
+    public int bytes() {
+        int bytes = Integer.BYTES + context.bytes();
+        for (Sibling sibling : siblings) bytes += sibling.bytes();
+        return bytes;
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.core.causal;
+
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+/** Encodes rows and sets of dots for the store, messages and contexts. */
+public final class RowCodec {
+
+    /** The most runs of a set that can be decoded. Real sets have about one for each replica. */
+    public static final int RUNS_MAX = 8_192;
+
+    /** The most siblings of a row that can be decoded. */
+    public static final int SIBLINGS_MAX = 1_024;
+
+    private RowCodec() {}
+
+    public static void write(RowWriter to, Dots dots) {
+        to.list(dots.runs(), run -> to.varint(run.from()).varint(run.to() - run.from()));
+    }
+
+    public static void write(RowWriter to, Row row) {
+        to.list(
+                row.siblings(),
+                each ->
+                        to.varint(each.dot().number())
+                                .varint(each.stamp())
+                                .optional(each.value(), to::sized));
+        write(to, row.context());
+    }
+
+    public static Dots dots(RowReader from) {
+        return Dots.of(from.list(RUNS_MAX, () -> run(from.varint(), from.varint())));
+    }
+
+    private static Dots.Run run(long from, long length) {
+        return new Dots.Run(from, from + length);
+    }
+
+    public static Row row(RowReader from) {
+        return new Row(from.list(SIBLINGS_MAX, () -> sibling(from)), dots(from));
+    }
+
+    private static Sibling sibling(RowReader from) {
+        return new Sibling(new Dot(from.varint()), from.varint(), from.optional(from::sized));
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What one member knows of a ring. Immutable.
+ *
+ * @param keys the keys with a value on this member
+ * @param conflicts those of them with more than one value
+ * @param bytes of those keys and their values
+ * @param changes the writes that it lists because a replica may lack them
+ * @param changesBytes about the size of that list
+ * @param peers the other holders, if this member is one
+ * @param counts of every kind, since this process started
+ */
+public record RingStatus(
+        Ring ring,
+        Condition condition,
+        long keys,
+        long conflicts,
+        long bytes,
+        long changes,
+        long changesBytes,
+        long hints,
+        long hintBytes,
+        List<Peer> peers,
+        Map<Count, Long> counts) {
+
+    /**
+     * @param condition as it last reported; empty if it has not
+     * @param lacks how many of the listed writes it has not reported
+     */
+    public record Peer(NodeId node, Optional<Condition> condition, long lacks) {}
+
+    public enum Count {
+        /** Rows that reads sent to replicas that had answered with less. */
+        READ_REPAIRS,
+        /** Rows that anti-entropy changed here. */
+        ROWS_PULLED,
+        /** Completed walks over all rows of another holder. */
+        WALKS,
+        HINTS_KEPT,
+        HINTS_DELIVERED,
+        /** Hints that expired or found no room. */
+        HINTS_DROPPED,
+        /** Completed checks of all rows. */
+        SCRUBS,
+        /** Times that this member found that it had lost writes or rows. */
+        LOSSES,
+        /** Merges that were put off because the row would not fit into a message. */
+        ROWS_TOO_LARGE
+    }
+}

@@ -1,0 +1,13 @@
+package io.quorate.replica;
+
+import io.quorate.core.dynamo.Reply;
+
+/** Takes the result of a call to a quorum keyspace. One method is called once, on the loop. */
+public interface RingAnswer {
+
+    /** The ring has answered. */
+    void replied(Reply reply);
+
+    /** The node refused the call before the ring saw it. */
+    void failed(Failure failure);
+}

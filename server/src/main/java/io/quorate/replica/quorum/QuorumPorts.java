@@ -1,0 +1,26 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.causal.RingChange;
+import io.quorate.replica.Durability;
+import io.quorate.replica.Flusher;
+import io.quorate.replica.Outbox;
+
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The ports through which a ring's resident uses the outside world. None may block.
+ *
+ * @param outbox its owner connects it to all members and to the ring's holders
+ * @param directory proposes a change to the directory. It may fail silently: the resident asks
+ *     again each second until it is told a ring that has the change
+ * @param wallMillis the time since 1970
+ * @param notes takes rare sentences for the operator's log
+ */
+public record QuorumPorts(
+        Durability durability,
+        Outbox outbox,
+        Flusher flusher,
+        Consumer<RingChange> directory,
+        LongSupplier wallMillis,
+        Consumer<String> notes) {}
