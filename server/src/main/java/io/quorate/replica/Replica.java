@@ -217,6 +217,8 @@ public final class Replica implements Resident {
             }
             case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
+            case Arrival.RingCall call -> call.refuse(new Failure.NoState());
+            case Arrival.AroundRing _ -> {}
             case Arrival.Stop _ -> stop();
         }
     }
