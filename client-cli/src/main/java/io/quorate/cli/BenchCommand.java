@@ -10,11 +10,13 @@ import io.quorate.client.Limits;
 import io.quorate.client.Transport;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +33,8 @@ import java.util.concurrent.TimeUnit;
             "load  stores each key once, and measures nothing else.",
             "",
             "Each client sends its next request when the last one is answered. With --pipeline,",
-            "the clients share streams that carry many requests at once.",
+            "the clients share streams that carry many requests at once. With --keyspaces, the",
+            "same clients and keys are spread evenly over these keyspaces.",
             "",
             "Examples:",
             "  kvctl bench put",
@@ -104,6 +107,8 @@ final class BenchCommand extends Subcommand {
     @Option(names = "--pipeline", description = "Send many requests at once on a stream.")
     private boolean pipeline;
 
+    @Mixin private SeveralKeyspaces keyspaces;
+
     @Override
     Transport transport() {
         return Transport.EPOLL;
@@ -130,8 +135,9 @@ final class BenchCommand extends Subcommand {
         check("--keys", keys, 1, KEYS_MAX);
         check("--seconds", seconds, 1, SECONDS_MAX);
         check("--warmup", warmup, 0, SECONDS_MAX);
-        client.get(io.quorate.client.Bytes.utf8(KvTarget.key(0)));
-        var target = new KvTarget(client, valueSize);
+        List<KvClient> each = keyspaces.of(this).stream().map(client::keyspace).toList();
+        for (KvClient there : each) there.get(bytes(KvTarget.key(0)));
+        var target = new KvTarget(each, valueSize);
         try {
             return switch (verb) {
                 case put -> measure(target.puts(), streams);

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.client.CompactResult;
+import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
@@ -27,11 +28,13 @@ import java.util.concurrent.locks.LockSupport;
             "the background. In 'kvctl status -o json', a member is done when its removed_revision",
             "has reached compacted_revision.",
             "",
+            "This compacts all keyspaces in the group of --keyspace, and no other group.",
+            "",
             "Examples:",
             "  kvctl compact 1000000",
             "  kvctl compact --physical --timeout 5m 1000000"
         })
-final class CompactCommand extends Subcommand {
+final class CompactCommand extends InKeyspace {
 
     /** How often to check whether the members have deleted the old versions. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -52,14 +55,17 @@ final class CompactCommand extends Subcommand {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         CompactResult done = client.history().compact(revision);
         long floor = done.compactedRevision();
-        boolean isRemoved = waits && waitUntilRemoved(client, floor, deadline);
+        KvClient there = client.inGroup(done.header().group());
+        boolean isRemoved = waits && waitUntilRemoved(there, floor, deadline);
         if (wantsJson()) {
             var json = new Json().object().field("compacted_revision", floor);
             if (waits) json.field("removed", isRemoved);
             streams.line(json.header(done.header()).end().toString());
         } else {
+            int group = done.header().group();
+            String where = group == Groups.FIRST ? "" : " in group " + group;
             String removed = isRemoved ? ", and removed" : "";
-            streams.line("the past before revision " + floor + " is given up" + removed);
+            streams.line("the past before revision " + floor + " is given up" + where + removed);
         }
         if (!waits || isRemoved) return ExitCode.DONE;
         streams.err()

@@ -4,12 +4,16 @@ import io.quorate.client.DigestComparison;
 import io.quorate.client.DigestComparison.MemberDigest;
 import io.quorate.client.DigestComparison.State;
 import io.quorate.client.DigestComparison.Verdict;
+import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 
 @Command(
@@ -26,22 +30,46 @@ import java.util.Locale;
             "transfer-leader' and 'kvctl member'. The exit code is 1 if a member differs or has",
             "found damaged data.",
             "",
+            "kvctl checks all groups. With --keyspace, it checks only the group of that keyspace.",
+            "",
             "Examples:",
             "  kvctl digest",
             "  kvctl digest -o json"
         })
-final class DigestCommand extends Subcommand {
+final class DigestCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        DigestComparison all = client.digests().compare();
-        if (wantsJson()) {
-            streams.line(json(all));
-        } else {
-            table(all).print(streams);
-            streams.line(sentence(all));
+        var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
+        List<DigestComparison> groups = asked.stream().map(MemberChange::result).toList();
+        if (wantsJson()) streams.line(json(groups));
+        else print(groups, streams);
+        boolean areAlike = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
+        return areAlike ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    /** A client for each group to check. */
+    private List<KvClient> groups(KvClient client) {
+        if (!globals().keyspace().isEmpty()) return List.of(client);
+        try {
+            return client.groups().list().groups().stream()
+                    .map(group -> client.inGroup(group.number()))
+                    .toList();
+        } catch (KvException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            return List.of(client); // a release without groups
         }
-        return all.verdict() == Verdict.ALIKE ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private static void print(List<DigestComparison> groups, Streams streams) throws IOException {
+        for (int i = 0; i < groups.size(); i++) {
+            DigestComparison each = groups.get(i);
+            int group = each.header().group();
+            if (i > 0) streams.line("");
+            if (group != Groups.FIRST) streams.line("group " + group);
+            table(each).print(streams);
+            streams.line(sentence(each));
+        }
     }
 
     private static Table table(DigestComparison all) {
@@ -81,14 +109,21 @@ final class DigestCommand extends Subcommand {
         };
     }
 
-    private static String json(DigestComparison all) {
-        var json =
-                new Json()
-                        .object()
-                        .field("index", all.index())
-                        .field("verdict", all.verdict().name().toLowerCase(Locale.ROOT))
-                        .field("sound", all.isSound())
-                        .list("members");
+    private static String json(List<DigestComparison> groups) {
+        Json json = fields(new Json().object(), groups.getFirst());
+        if (groups.size() > 1) {
+            json.list("other_groups");
+            groups.stream().skip(1).forEach(each -> fields(json.object(), each).end());
+            json.endList();
+        }
+        return json.end().toString();
+    }
+
+    private static Json fields(Json json, DigestComparison all) {
+        json.field("index", all.index())
+                .field("verdict", all.verdict().name().toLowerCase(Locale.ROOT))
+                .field("sound", all.isSound())
+                .list("members");
         for (MemberDigest member : all.members()) {
             json.object()
                     .field("id", member.node())
@@ -99,6 +134,6 @@ final class DigestCommand extends Subcommand {
             }
             json.end();
         }
-        return json.endList().header(all.header()).end().toString();
+        return json.endList().header(all.header());
     }
 }

@@ -179,6 +179,7 @@ final class Failures {
     private static String lookFirst(String verb) {
         return switch (verb.split(" ", 2)[0]) {
             case "member", "transfer-leader" -> "See 'kvctl member list'";
+            case "group" -> "See 'kvctl group list'";
             case "lease" -> "See 'kvctl lease list'";
             case "keyspace" -> "See 'kvctl keyspace list'";
             case "compact" -> "See 'kvctl status -o json'";

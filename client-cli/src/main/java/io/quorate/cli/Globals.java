@@ -224,6 +224,11 @@ final class Globals {
         return format == Format.json;
     }
 
+    /** Empty if none is named. */
+    String keyspace() {
+        return keyspace;
+    }
+
     Level level() {
         return level;
     }

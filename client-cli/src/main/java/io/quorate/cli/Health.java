@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
@@ -36,12 +37,17 @@ record Health(boolean serves, String leader, List<String> problems) {
             if (why.reason() == Reason.CANCELLED) throw why;
             problems.add(Failures.cause(why));
         }
-        List<MemberStatus> statuses = Roll.call(client, endpoints).statuses();
+        Roll roll = Roll.call(client, endpoints);
+        List<MemberStatus> statuses = roll.statuses();
         Optional<MemberStatus> best = statuses.stream().max(ClusterView.KNOWS_MORE);
         String leader = best.map(MemberStatus::leader).orElse("");
         boolean serves = problems.isEmpty() && !leader.isEmpty();
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
             problem(member.id(), statuses, confirmed).ifPresent(problems::add);
+        }
+        for (GroupView group : GroupView.ask(client, roll)) {
+            if (group.number() == Groups.FIRST || group.hasLeader()) continue;
+            problems.add("group " + group.number() + " has no leader");
         }
         return new Health(serves, leader, List.copyOf(problems));
     }

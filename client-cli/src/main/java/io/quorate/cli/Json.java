@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 
@@ -105,7 +106,12 @@ final class Json {
                 .field("revision", header.revision());
         header.level().ifPresent(level -> field("level", level.toString()));
         header.level().ifPresent(this::staleness);
-        return end();
+        return group(header.group()).end();
+    }
+
+    /** Names a group, unless it is group 1. */
+    Json group(int number) {
+        return number == Groups.FIRST ? this : field("group", number);
     }
 
     private void staleness(Consistency level) {

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
 
@@ -18,7 +19,8 @@ final class KeyspaceAnswers {
                         ? ""
                         : ", values of at most " + keyspace.valueBytesMax() + " bytes")
                 + ", created at revision "
-                + keyspace.createdRevision();
+                + keyspace.createdRevision()
+                + (keyspace.group() == Groups.FIRST ? "" : ", in group " + keyspace.group());
     }
 
     /** How many keys it holds. */
@@ -52,6 +54,7 @@ final class KeyspaceAnswers {
                 .field("bytes", keyspace.bytes())
                 .field("keys_max", keyspace.keysMax())
                 .field("bytes_max", keyspace.bytesMax())
-                .field("value_bytes_max", keyspace.valueBytesMax());
+                .field("value_bytes_max", keyspace.valueBytesMax())
+                .group(keyspace.group());
     }
 }

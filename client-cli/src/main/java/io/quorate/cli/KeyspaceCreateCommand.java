@@ -1,10 +1,12 @@
 package io.quorate.cli;
 
 import io.quorate.client.KeyspaceResult;
+import io.quorate.client.Keyspaces;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -12,18 +14,46 @@ import java.io.IOException;
 @Command(
         name = "create",
         description = "Creates a keyspace.",
-        footer = {"", "Examples:", "  kvctl keyspace create orders --max-keys 100000"})
+        footer = {
+            "",
+            "Examples:",
+            "  kvctl keyspace create orders --max-keys 100000",
+            "  kvctl keyspace create events --group new"
+        })
 final class KeyspaceCreateCommand extends Subcommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
     private String name;
 
+    @Option(
+            names = "--group",
+            paramLabel = "1|new",
+            defaultValue = "1",
+            description =
+                    "With 'new', the keyspace gets a group of its own: its own log, leader,"
+                            + " revisions and leases. Default: ${DEFAULT-VALUE}")
+    private String group;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            defaultValue = "",
+            description = "The consensus engine of the new group. Default: that of group 1")
+    private String engine;
+
     @Mixin private KeyspaceOptions options;
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        KeyspaceResult result = client.keyspaces().create(name, options.limits());
+        KeyspaceResult result = create(client.keyspaces());
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
         return ExitCode.DONE;
+    }
+
+    private KeyspaceResult create(Keyspaces keyspaces) {
+        if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
+        if (!group.equals("1")) throw usage("--group must be 1 or new, not " + group);
+        refuse("without '--group new'", "--engine");
+        return keyspaces.create(name, options.limits());
     }
 }

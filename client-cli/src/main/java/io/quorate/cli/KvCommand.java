@@ -14,10 +14,9 @@ import picocli.CommandLine.Mixin;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.Set;
 
 /** A subcommand that reads or writes keys, in a session if one is named. */
-abstract class KvCommand extends Subcommand {
+abstract class KvCommand extends InKeyspace {
 
     @Mixin private SessionFile session;
 
@@ -29,11 +28,6 @@ abstract class KvCommand extends Subcommand {
      * @return the exit code
      */
     abstract int run(Kv store, Streams streams) throws IOException;
-
-    @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
-    }
 
     /** The client with the options of this command. */
     KvClient prepared(KvClient client) {

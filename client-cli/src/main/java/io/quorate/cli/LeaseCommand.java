@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "A lease never ends before its time to live (TTL) has passed. It lasts longer by the",
-            "time in which the cluster has no leader.",
+            "time in which the cluster has no leader. It belongs to the group of --keyspace.",
             "",
             "Examples:",
             "  kvctl lease grant 30s              prints the id of the new lease",

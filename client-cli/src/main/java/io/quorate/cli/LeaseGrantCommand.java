@@ -14,7 +14,7 @@ import java.time.Duration;
         name = "grant",
         description = "Grants a lease and prints its id.",
         footer = {"", "Examples:", "  kvctl lease grant 30s", "  kvctl lease grant --id 17 5m"})
-final class LeaseGrantCommand extends Subcommand {
+final class LeaseGrantCommand extends InKeyspace {
 
     @Parameters(
             index = "0",

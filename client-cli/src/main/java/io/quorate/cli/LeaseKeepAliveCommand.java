@@ -3,6 +3,7 @@ package io.quorate.cli;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.LeaseResult;
+import io.quorate.client.Leases;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
             "  kvctl lease keep-alive 17",
             "  kvctl lease keep-alive --once 17"
         })
-final class LeaseKeepAliveCommand extends Subcommand {
+final class LeaseKeepAliveCommand extends InKeyspace {
 
     private static final int TIMES = 3;
 
@@ -41,11 +42,14 @@ final class LeaseKeepAliveCommand extends Subcommand {
         var ended = new CountDownLatch(1);
         interruption().endBy(ended::countDown);
         long lastsUntil = System.nanoTime();
+        Leases leases = client.leases();
         while (true) {
             Duration pause = AGAIN;
             long sentNanos = System.nanoTime();
             try {
-                LeaseResult lease = client.leases().keep(id);
+                LeaseResult lease = leases.keep(id);
+                // If the keyspace is made again, the same id is another lease there.
+                leases = client.inGroup(lease.header().group()).leases();
                 streams.line(wantsJson() ? LeaseAnswers.json(lease) : LeaseAnswers.words(lease));
                 streams.flush();
                 lastsUntil = sentNanos + lease.ttl().toNanos();
@@ -53,7 +57,10 @@ final class LeaseKeepAliveCommand extends Subcommand {
             } catch (KvException why) {
                 // The lease outlives a short failure, as during an election.
                 boolean lasts = System.nanoTime() - lastsUntil < 0;
-                if (!lasts || why.reason() == Reason.LEASE_NOT_FOUND) throw why;
+                boolean isGone =
+                        why.reason() == Reason.LEASE_NOT_FOUND
+                                || why.reason() == Reason.KEYSPACE_NOT_FOUND;
+                if (!lasts || isGone) throw why;
             }
             if (once || isEnded(ended, pause)) return ExitCode.DONE;
         }

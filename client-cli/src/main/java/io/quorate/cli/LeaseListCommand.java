@@ -10,7 +10,7 @@ import java.io.IOException;
         name = "list",
         description = "Prints the ids of all leases, one a line.",
         footer = {"", "Examples:", "  kvctl lease list"})
-final class LeaseListCommand extends Subcommand {
+final class LeaseListCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {

@@ -12,7 +12,7 @@ import java.io.IOException;
         name = "revoke",
         description = "Ends a lease now, and deletes the keys that are attached to it.",
         footer = {"", "Examples:", "  kvctl lease revoke 17"})
-final class LeaseRevokeCommand extends Subcommand {
+final class LeaseRevokeCommand extends InKeyspace {
 
     @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
     private long id;

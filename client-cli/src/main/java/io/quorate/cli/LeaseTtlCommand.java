@@ -12,7 +12,7 @@ import java.io.IOException;
         name = "ttl",
         description = "Shows how long a lease still lasts, and its time to live.",
         footer = {"", "Examples:", "  kvctl lease ttl 17"})
-final class LeaseTtlCommand extends Subcommand {
+final class LeaseTtlCommand extends InKeyspace {
 
     @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
     private long id;

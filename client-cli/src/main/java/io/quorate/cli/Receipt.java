@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.Token;
 import io.quorate.client.core.Guarantee;
@@ -22,6 +23,7 @@ final class Receipt {
         return header.node()
                 + " answered in term "
                 + header.term()
+                + (header.group() == Groups.FIRST ? "" : " of group " + header.group())
                 + ": revision "
                 + header.revision()
                 + ", "

@@ -86,7 +86,7 @@ final class SessionCommand extends Subcommand {
     private static Token token(String argument) throws IOException {
         Path file = Path.of(argument);
         if (Files.exists(file)) return SessionFile.read(file);
-        if (argument.startsWith("q1.")) return Token.parse(argument);
+        if (argument.matches("(?s)q[0-9]\\..*")) return Token.parse(argument);
         throw new IllegalArgumentException("there is no file " + argument);
     }
 

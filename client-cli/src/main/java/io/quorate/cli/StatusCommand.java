@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -25,6 +26,8 @@ import java.util.Optional;
             "ROLE is leader, follower, candidate or learner. A member that is 'mending' repairs",
             "its damaged journal and does not vote. An 'outsider' is not a member: it was not",
             "added yet, or it was removed.",
+            "",
+            "The table is about group 1. If there are more groups, that of 'group list' follows.",
             "",
             "Examples:",
             "  kvctl status",
@@ -42,8 +45,9 @@ final class StatusCommand extends Subcommand {
         Optional<Health> health =
                 checks ? Optional.of(Health.of(client, globals().endpoints())) : Optional.empty();
         Roll roll = Roll.call(client, globals().endpoints());
-        if (wantsJson()) streams.line(json(roll));
-        else table(roll).print(streams);
+        List<GroupView> groups = GroupView.ask(client, roll);
+        if (wantsJson()) streams.line(json(roll, groups));
+        else print(roll, groups, streams);
         if (health.isPresent() && !health.get().serves()) {
             streams.flush();
             complain("UNAVAILABLE", health.get().words(), streams);
@@ -59,7 +63,15 @@ final class StatusCommand extends Subcommand {
         return ExitCode.UNREACHABLE;
     }
 
-    private static Table table(Roll roll) {
+    private static void print(Roll roll, List<GroupView> groups, Streams streams)
+            throws IOException {
+        table(roll).print(streams);
+        if (groups.size() <= 1) return;
+        streams.line("");
+        GroupView.print(groups, streams);
+    }
+
+    static Table table(Roll roll) {
         var table =
                 new Table(
                         "ID",
@@ -119,8 +131,19 @@ final class StatusCommand extends Subcommand {
         };
     }
 
-    private static String json(Roll roll) {
-        var json = new Json().object().list("members");
+    private static String json(Roll roll, List<GroupView> groups) {
+        Json json = members(new Json().object(), roll);
+        if (groups.size() > 1) {
+            json.list("groups");
+            groups.forEach(group -> group.fields(json.object()).end());
+            json.endList();
+        }
+        return json.end().toString();
+    }
+
+    /** Adds the list of members to the object that is open. */
+    static Json members(Json json, Roll roll) {
+        json.list("members");
         for (Said one : roll.said()) {
             json.object().field("address", one.address()).field("up", one.status().isPresent());
             if (one.status().isPresent())
@@ -128,7 +151,7 @@ final class StatusCommand extends Subcommand {
             else json.field("problem", one.problem());
             json.end();
         }
-        return json.endList().end().toString();
+        return json.endList();
     }
 
     private static void fields(Json json, MemberStatus status, long lag) {

@@ -93,8 +93,9 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
 
     /** The same for any outcome. */
     final void complain(String reason, Outcome outcome, String why, Streams streams) {
-        String json = Failures.json(spec.name(), reason, outcome, why, LeaderHint.NONE);
-        String text = "kvctl " + spec.name() + ": " + why + ".";
+        String verb = spec.qualifiedName().replaceFirst("^kvctl ", "");
+        String json = Failures.json(verb, reason, outcome, why, LeaderHint.NONE);
+        String text = "kvctl " + verb + ": " + why + ".";
         streams.err().println(wantsJson() ? json : text);
     }
 

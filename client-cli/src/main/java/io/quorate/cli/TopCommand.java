@@ -25,6 +25,9 @@ import java.util.concurrent.TimeUnit;
             "refresh. ANSWER is how long the member took to send its status. 'kvctl status --help'",
             "explains the other columns.",
             "",
+            "If there are several groups, a second table shows those without a leader and the",
+            "busiest. The first one is about group 1.",
+            "",
             "Examples:",
             "  kvctl top",
             "  kvctl top --interval 500ms",
@@ -60,9 +63,11 @@ final class TopCommand extends Subcommand {
         var ended = new CountDownLatch(1);
         interruption().endBy(ended::countDown);
         long left = refreshes(streams);
-        TopView view = TopView.first(Roll.call(client, globals().endpoints()), System.nanoTime());
+        Roll roll = Roll.call(client, globals().endpoints());
+        TopView view = TopView.first(roll, GroupView.ask(client, roll), System.nanoTime());
         while (!isEnded(ended)) {
-            view = view.next(Roll.call(client, globals().endpoints()), System.nanoTime());
+            roll = Roll.call(client, globals().endpoints());
+            view = view.next(roll, GroupView.ask(client, roll), System.nanoTime());
             show(view, streams);
             if (--left == 0) break;
         }

@@ -4,6 +4,7 @@ import io.quorate.cli.Roll.Said;
 import io.quorate.client.MemberStatus;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -15,15 +16,15 @@ import java.util.TreeMap;
  *
  * @param rates entries per second by member id, for the members that answered both times
  */
-record TopView(Roll roll, long atNanos, Map<String, Double> rates) {
+record TopView(Roll roll, long atNanos, Map<String, Double> rates, TopGroups groups) {
 
     /** The first view, without rates. */
-    static TopView first(Roll roll, long atNanos) {
-        return new TopView(roll, atNanos, Map.of());
+    static TopView first(Roll roll, List<GroupView> groups, long atNanos) {
+        return new TopView(roll, atNanos, Map.of(), new TopGroups(groups, Map.of()));
     }
 
     /** The next view, with the rates since this one. */
-    TopView next(Roll now, long nowNanos) {
+    TopView next(Roll now, List<GroupView> groupsNow, long nowNanos) {
         double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
         Map<String, Long> before = applied(roll);
         var rates = new TreeMap<String, Double>();
@@ -33,7 +34,7 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates) {
                             if (!before.containsKey(id)) return;
                             rates.put(id, Math.max(0, applied - before.get(id)) / seconds);
                         });
-        return new TopView(now, nowNanos, rates);
+        return new TopView(now, nowNanos, rates, groups.next(groupsNow, seconds));
     }
 
     private static Map<String, Long> applied(Roll roll) {
@@ -89,6 +90,7 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates) {
                         "VERSION");
         for (Said one : roll.said()) row(table, one);
         table.print(streams);
+        groups.print(streams);
     }
 
     private void row(Table table, Said one) {
@@ -135,11 +137,11 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates) {
         return status.role().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String decimal(double value) {
+    static String decimal(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         return decimal(bytes / 1024.0 / 1024.0) + " MiB";
     }
 
@@ -166,7 +168,7 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates) {
             else json.field("problem", one.problem());
             json.end();
         }
-        return json.endList().end().toString();
+        return groups.fields(json.endList()).end().toString();
     }
 
     private void fields(Json json, String id, MemberStatus status, long nanos) {

@@ -15,7 +15,7 @@ import java.io.IOException;
             "",
             "The leader brings the other member up to date, and then hands over. Writes wait for a",
             "few milliseconds. You need not do this before you stop a leader: on SIGTERM it hands",
-            "over by itself.",
+            "over by itself. This is about group 1; 'kvctl group transfer-leader' is for others.",
             "",
             "Examples:",
             "  kvctl transfer-leader          to the voter that has most of the log",
@@ -23,27 +23,24 @@ import java.io.IOException;
         })
 final class TransferLeaderCommand extends Subcommand {
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "NAME",
-            defaultValue = "",
-            description =
-                    "The id of the voter that becomes the leader. Default: the voter that has"
-                            + " most of the log")
+    static final String SUCCESSOR =
+            "The id of the voter that becomes the leader. Default: the voter that has most of the"
+                    + " log";
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "", description = SUCCESSOR)
     private String name;
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        TransferResult result = MemberChange.result(client.cluster().transferLeadership(name));
-        streams.line(
-                wantsJson()
-                        ? new Json()
-                                .object()
-                                .field("leader", result.leader())
-                                .header(result.header())
-                                .end()
-                                .toString()
-                        : result.leader() + " leads");
+        streams.line(transfer(client, name, globals()));
         return ExitCode.DONE;
+    }
+
+    /** Changes the leader of a client's group, and returns the line to print. */
+    static String transfer(KvClient client, String to, Globals globals) {
+        TransferResult result = MemberChange.result(client.cluster().transferLeadership(to));
+        if (!globals.json()) return result.leader() + " leads";
+        Json json = new Json().object().field("leader", result.leader());
+        return json.header(result.header()).end().toString();
     }
 }

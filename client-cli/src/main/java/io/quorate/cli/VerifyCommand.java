@@ -5,6 +5,7 @@ import io.quorate.cli.verify.Load;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.Rounds;
 import io.quorate.cli.verify.Run;
+import io.quorate.cli.verify.SideBySide;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transport;
@@ -13,6 +14,7 @@ import io.quorate.verify.HistoryText;
 import io.quorate.verify.Verdict;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.BufferedReader;
@@ -29,8 +31,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 
 @Command(
         name = "verify",
@@ -50,6 +52,9 @@ import java.util.SplittableRandom;
             "A long test has rounds of 400,000 operations. The report and --history show the last",
             "round: the first one that does not pass ends the test.",
             "",
+            "With --keyspaces, each keyspace has its own clients, keys and report, and its record",
+            "is saved as FILE.NAME.",
+            "",
             "Each checker looks at other properties:",
             "  linearizability      each key: one order of all operations explains every answer",
             "  order of revisions   all keys: the revisions are such an order and fit real time",
@@ -68,7 +73,7 @@ import java.util.SplittableRandom;
             "  kvctl verify --history run.history      also save the record",
             "  kvctl verify --check run.history        check it again"
         })
-final class VerifyCommand extends Subcommand {
+final class VerifyCommand extends InKeyspace {
 
     private static final int SECONDS_MAX = 24 * 3600;
     private static final int CLIENTS_MAX = 1_000;
@@ -137,14 +142,11 @@ final class VerifyCommand extends Subcommand {
                             + " fails the requests of all its other clients.")
     private boolean overloads;
 
+    @Mixin private SeveralKeyspaces keyspaces;
+
     @Override
     Transport transport() {
         return Transport.EPOLL;
-    }
-
-    @Override
-    public Set<SharedOption> uses() {
-        return SharedOption.ofRequests(SharedOption.KEYSPACE);
     }
 
     @Override
@@ -154,16 +156,27 @@ final class VerifyCommand extends Subcommand {
         checkRange("--keys", keys, KEYS_MAX);
         if (check.isPresent()) {
             if (history.isPresent()) throw usage("give either --history or --check");
-            refuse("with --check", "--seconds", "--clients", "--keys", "--seed", "--overload");
+            refuse(
+                    "with --check",
+                    "--seconds",
+                    "--clients",
+                    "--keys",
+                    "--seed",
+                    "--overload",
+                    "--keyspaces");
             return judge(check.get(), streams);
         }
-        if (history.isPresent()) make(history.get());
-        try {
-            return work(client, streams);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return Interruption.EXIT_CODE;
+        List<String> names = keyspaces.of(this);
+        if (overloads && names.size() > 1) throw usage("--overload takes one keyspace");
+        if (history.isPresent()) {
+            for (String name : names) make(historyOf(name));
         }
+        return work(client, names, streams);
+    }
+
+    private Path historyOf(String keyspace) {
+        Path file = history.orElseThrow();
+        return keyspaces.areNamed() ? Path.of(file + "." + keyspace) : file;
     }
 
     private void checkRange(String option, int value, int max) {
@@ -171,7 +184,7 @@ final class VerifyCommand extends Subcommand {
         throw usage(option + " must be 1 to " + max + ", not " + value);
     }
 
-    private int work(KvClient client, Streams streams) throws IOException, InterruptedException {
+    private int work(KvClient client, List<String> names, Streams streams) throws IOException {
         var random = new SplittableRandom();
         String prefix = "verify/" + HexFormat.of().toHexDigits(random.nextLong()) + "/";
         var settings =
@@ -184,22 +197,39 @@ final class VerifyCommand extends Subcommand {
                         model,
                         seed.orElseGet(() -> random.nextLong(SEEDS)),
                         overloads ? Load.OVERLOAD : Load.NORMAL,
-                        Run.OPERATIONS_MAX);
-        var rounds = new Rounds(client, settings);
+                        Run.OPERATIONS_MAX / names.size());
+        var rounds = new SideBySide(names.stream().map(client::keyspace).toList(), settings);
         interruption().endBy(rounds::stop, globals().timeout().plus(CHECKING));
-        Rounds.Last last;
+        List<CompletableFuture<Rounds.Last>> last;
         try (var _ = Progress.show(streams, "verify", rounds::soFar)) {
             last = rounds.run();
         }
-        Run run = last.run();
-        run.leftBehind().ifPresent(why -> tellLeftBehind(prefix, why, streams));
-        boolean isLost = history.isPresent() && !keep(last.seen(), streams);
-        var source = new VerifyReport.Source.Worked(settings, last);
-        int code = report(source, last.seen(), last.findings(), run.weakness(last.seen()), streams);
-        if (code != ExitCode.DONE && history.isEmpty()) keep(last.seen(), streams);
+        int code = ExitCode.DONE;
+        for (int i = 0; i < names.size(); i++) {
+            if (last.get(i).isCompletedExceptionally()) continue;
+            if (i > 0 && !wantsJson()) streams.line("");
+            int its = conclude(names.get(i), settings, last.get(i).join(), streams);
+            if (code == ExitCode.DONE || its == ExitCode.VIOLATED) code = its;
+        }
         for (String address : rounds.unread()) {
             streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
         }
+        // A broken guarantee matters more than a round that could not begin.
+        if (code != ExitCode.VIOLATED) last.forEach(MemberChange::result);
+        return code;
+    }
+
+    /** Reports on one keyspace, and returns its exit code. */
+    private int conclude(String keyspace, Run.Settings settings, Rounds.Last last, Streams streams)
+            throws IOException {
+        Run run = last.run();
+        History seen = last.seen();
+        run.leftBehind().ifPresent(why -> tellLeftBehind(settings.prefix(), why, streams));
+        boolean isLost = history.isPresent() && !keep(keyspace, seen, streams);
+        var source = new VerifyReport.Source.Worked(settings, last);
+        Optional<String> named = Optional.of(keyspace).filter(_ -> keyspaces.areNamed());
+        int code = report(named, source, seen, last.findings(), run.weakness(seen), streams);
+        if (code != ExitCode.DONE && history.isEmpty()) keep(keyspace, seen, streams);
         return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;
     }
 
@@ -224,10 +254,11 @@ final class VerifyCommand extends Subcommand {
             throw usage("the history cannot be checked: " + unfit.getMessage());
         }
         var source = new VerifyReport.Source.Saved(file);
-        return report(source, seen, findings, Run.weaknessOf(seen), streams);
+        return report(Optional.empty(), source, seen, findings, Run.weaknessOf(seen), streams);
     }
 
     private int report(
+            Optional<String> keyspace,
             VerifyReport.Source source,
             History seen,
             List<Finding> found,
@@ -242,7 +273,7 @@ final class VerifyCommand extends Subcommand {
         }
         List<Finding> findings =
                 found.stream().map(each -> weakness.map(each::weakened).orElse(each)).toList();
-        var report = new VerifyReport(source, seen, model, findings);
+        var report = new VerifyReport(keyspace, source, seen, model, findings);
         if (wantsJson()) streams.line(report.json());
         else report.print(streams);
         return switch (Finding.worst(findings)) {
@@ -292,12 +323,12 @@ final class VerifyCommand extends Subcommand {
      * --history}, because the next run may not find the same fault. If it cannot be saved, the
      * verdict stays.
      */
-    private boolean keep(History seen, Streams streams) {
+    private boolean keep(String keyspace, History seen, Streams streams) {
         String record = "kvctl verify: the record of all answers ";
         try {
             Path file =
                     history.isPresent()
-                            ? history.get()
+                            ? historyOf(keyspace)
                             : Files.createTempFile("kvctl-verify-", ".history");
             write(seen, file);
             if (history.isEmpty()) streams.err().println(record + "is saved in " + file + ".");

@@ -14,14 +14,21 @@ import io.quorate.verify.Verdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * What {@code kvctl verify} prints.
  *
+ * @param keyspace its name, if the command tests several
  * @param findings of each checker
  */
-record VerifyReport(Source source, History history, Model model, List<Finding> findings) {
+record VerifyReport(
+        Optional<String> keyspace,
+        Source source,
+        History history,
+        Model model,
+        List<Finding> findings) {
 
     /** The origin of a history. */
     sealed interface Source {
@@ -40,7 +47,7 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
     private static final int LINE_MAX = 240;
 
     void print(Streams streams) throws Streams.BrokenStream {
-        streams.line(heading());
+        streams.line(keyspace.map(name -> "keyspace " + name + ": ").orElse("") + heading());
         var table = new Table("OPERATION", "OK", "FAILED", "UNKNOWN", "P50 MS", "P99 MS", "MAX MS");
         for (Tally tally : Tally.of(history)) {
             table.row(
@@ -168,6 +175,7 @@ record VerifyReport(Source source, History history, Model model, List<Finding> f
             json.field("round", round.number())
                     .field("earlier_operations", round.earlierOperations());
         }
+        keyspace.ifPresent(name -> json.field("keyspace", name));
         return json.end().toString();
     }
 

@@ -55,6 +55,9 @@ final class UnusedOptionsTest {
         example("keyspace delete", "x");
         example("keyspace describe", "x");
         example("keyspace list", "");
+        example("group list", "");
+        example("group describe", "2");
+        example("group transfer-leader", "2", "x n2");
         example("compact", "5");
         example("lock", "k", "k true");
         example("elect", "k v", "--listen k", "--listen --once k");
@@ -221,7 +224,7 @@ final class UnusedOptionsTest {
             Ran ran = Ran.kvctl((String.join(" ", general) + " " + command).split(" "));
             assertEquals(0, ran.code(), ran.err());
         }
-        for (String wrong : new String[] {"--revision 2 delete k", "--keyspace a compact 5"}) {
+        for (String wrong : new String[] {"--revision 2 delete k", "--keyspace a member list"}) {
             Ran ran = Ran.kvctl((String.join(" ", general) + " " + wrong).split(" "));
             assertEquals(2, ran.code(), ran.err());
             assertEquals(List.of(), one.notes());

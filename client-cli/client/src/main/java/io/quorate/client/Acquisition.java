@@ -56,6 +56,7 @@ final class Acquisition {
     private volatile CompletableFuture<Void> freed = CompletableFuture.completedFuture(null);
     private volatile Optional<CompletableFuture<PlaceResult>> call = Optional.empty();
     private long createRevision;
+    private boolean hasBegunAgain;
 
     private Acquisition(KvClient client, Wanted wanted) {
         this.client = client;
@@ -116,6 +117,10 @@ final class Acquisition {
 
     private void begin() {
         Waiting.then(result, (held, failure) -> cancelled(failure));
+        grant();
+    }
+
+    private void grant() {
         Waiting.then(
                 KeptLease.granted(client, wanted.ttl()),
                 (granted, failure) -> {
@@ -174,6 +179,7 @@ final class Acquisition {
                 asked,
                 (place, failure) -> {
                     if (failure == null) placed(place);
+                    else if (isLeaseMisplaced(failure)) beginAgain();
                     else refused(failure);
                 });
     }
@@ -210,6 +216,20 @@ final class Acquisition {
         if (place.isFirst()) hold(place.fence());
         else if (isOutOfPatience()) failForLackOfPatience();
         else ask();
+    }
+
+    /** Group 1 grants a lease even if the keyspace has been made again in another group. */
+    private boolean isLeaseMisplaced(Throwable failure) {
+        return createRevision == 0
+                && !hasBegunAgain
+                && failure instanceof KvException why
+                && why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    }
+
+    private void beginAgain() {
+        hasBegunAgain = true;
+        free();
+        grant();
     }
 
     private boolean isOutOfPatience() {

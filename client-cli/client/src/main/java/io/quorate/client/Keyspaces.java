@@ -17,7 +17,6 @@ import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
 
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Manages keyspaces. Each keyspace has its own keys and limits; {@link KvClient#keyspace} works in
@@ -25,9 +24,6 @@ import java.util.concurrent.locks.LockSupport;
  * method throws a {@link KvException} if the operation failed or its outcome is unknown.
  */
 public final class Keyspaces {
-
-    /** How often to ask whether the name of a deleted keyspace is free. */
-    private static final long PAUSE_NANOS = 20_000_000L;
 
     private final KvClient client;
 
@@ -65,7 +61,7 @@ public final class Keyspaces {
         KeyspaceResult made = created(KeyspacesGrpc.getCreateInNewGroupMethod(), request);
         int group = made.keyspace().group();
         try {
-            until(deadline).inGroup(group).keyspaces().describe(name);
+            client.patient(deadline - System.nanoTime()).inGroup(group).keyspaces().describe(name);
             return made;
         } catch (KvException why) {
             String facts =
@@ -81,10 +77,6 @@ public final class Keyspaces {
                             why.leader(),
                             Optional.of(made.header().place())));
         }
-    }
-
-    private KvClient until(long deadlineNanos) {
-        return client.patient(deadlineNanos - System.nanoTime());
     }
 
     private static CreateKeyspaceRequest creation(String name, KeyspaceLimits limits) {
@@ -141,23 +133,7 @@ public final class Keyspaces {
     public KeyspaceResult delete(String name) {
         var method = KeyspacesGrpc.getDeleteMethod();
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
-        long deadline = System.nanoTime() + client.options().timeoutNanos();
-        KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
-        // The keyspace ends in its own group first. Group 1 frees the name a moment later.
-        int group = deleted.header().group();
-        while (group != Groups.FIRST && isStillListed(name, group, deadline)) {
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
-        return deleted;
-    }
-
-    private boolean isStillListed(String name, int group, long deadlineNanos) {
-        if (deadlineNanos - System.nanoTime() <= 0) return false;
-        try {
-            return until(deadlineNanos).groups().of(name) == group;
-        } catch (KvException goneOrUnanswered) {
-            return false;
-        }
+        return about(name, CallKind.WRITE, method, request);
     }
 
     private <Q extends MessageLite> KeyspaceResult about(

@@ -6,6 +6,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** Sends the load to Quorate, with callbacks of the Java client. */
@@ -16,7 +17,7 @@ public final class KvTarget {
 
     private static final byte[] KEY_OF_ZERO = "bench/000000000".getBytes(StandardCharsets.US_ASCII);
 
-    private final KvClient client;
+    private final List<KvClient> keyspaces;
     private final Bytes[] values;
 
     /**
@@ -25,7 +26,16 @@ public final class KvTarget {
      * @param valueBytes the size of each value
      */
     public KvTarget(KvClient client, int valueBytes) {
-        this.client = client;
+        this(List.of(client), valueBytes);
+    }
+
+    /**
+     * A target that spreads its keys evenly over keyspaces.
+     *
+     * @param keyspaces views of one client, so that one thread completes all requests
+     */
+    public KvTarget(List<KvClient> keyspaces, int valueBytes) {
+        this.keyspaces = List.copyOf(keyspaces);
         this.values = new Bytes[VALUES];
         for (int i = 0; i < VALUES; i++) values[i] = Bytes.wrap(value(i, valueBytes));
     }
@@ -61,7 +71,8 @@ public final class KvTarget {
         return new Requests() {
             @Override
             public void issue(long n, Target.Completion done) {
-                client.put(Bytes.wrap(keyBytes(n)), values[(int) (n % VALUES)], new Ending(done));
+                keyspaceOf(n)
+                        .put(Bytes.wrap(keyBytes(n)), values[(int) (n % VALUES)], new Ending(done));
             }
         };
     }
@@ -71,15 +82,19 @@ public final class KvTarget {
         return new Requests() {
             @Override
             public void issue(long n, Target.Completion done) {
-                client.get(Bytes.wrap(keyBytes(n)), new Ending(done));
+                keyspaceOf(n).get(Bytes.wrap(keyBytes(n)), new Ending(done));
             }
         };
+    }
+
+    private KvClient keyspaceOf(long n) {
+        return keyspaces.get((int) (n % keyspaces.size()));
     }
 
     private abstract class Requests implements Target {
         @Override
         public void execute(Runnable task) {
-            client.execute(task);
+            keyspaces.getFirst().execute(task);
         }
     }
 

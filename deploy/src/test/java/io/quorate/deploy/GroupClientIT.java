@@ -1,0 +1,331 @@
+package io.quorate.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.cli.Kvctl;
+import io.quorate.cli.Streams;
+import io.quorate.client.Bytes;
+import io.quorate.client.GetResult;
+import io.quorate.client.Groups;
+import io.quorate.client.Header;
+import io.quorate.client.HeldLease;
+import io.quorate.client.HeldLock;
+import io.quorate.client.KvClient;
+import io.quorate.client.Leadership;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.Pipeline;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.Session;
+import io.quorate.client.Token;
+import io.quorate.client.Txn;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchQuery;
+import io.quorate.client.WatchUpdate;
+import io.quorate.client.core.Reason;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The Java client and kvctl in a second group, whose leader is not that of group 1. Each test
+ * begins with a client that knows no route.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(240)
+class GroupClientIT {
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Bytes KEY = Bytes.utf8("key");
+    private static final Bytes VALUE = Bytes.utf8("value");
+    private static final int ORDERS = 2;
+
+    private LocalCluster cluster;
+    private KvClient admin;
+    private KvClient client;
+    private KvClient orders;
+
+    @BeforeAll
+    void start() {
+        cluster = LocalCluster.started("group-client", 3);
+        admin = PatientClient.of(cluster.endpoints());
+        KvClient made = OwnGroup.create(admin, "orders").exactlyOnce();
+        KvdProcess first = cluster.awaitLeader();
+        first.await(
+                Duration.ofSeconds(60),
+                "has handed group 2 over",
+                () -> !made.put(KEY, VALUE).header().node().equals(first.id()));
+    }
+
+    @BeforeEach
+    void connect() {
+        client = PatientClient.of(cluster.endpoints());
+        orders = client.keyspace("orders");
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    @AfterAll
+    void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    /** Each kind of call in a keyspace; it returns the group that answered. */
+    private static List<ToIntFunction<KvClient>> calls() {
+        var all = RangeQuery.prefix(KEY);
+        return List.of(
+                kv -> kv.get(KEY).header().group(),
+                kv -> kv.delete(VALUE).header().group(),
+                kv -> kv.txn(Txn.when().then(Txn.put(KEY, VALUE))).header().group(),
+                kv -> kv.range(all).header().group(),
+                kv -> kv.count(all).header().group(),
+                kv -> kv.session().get(KEY).header().group(),
+                kv -> kv.exactlyOnce().put(KEY, VALUE).header().group(),
+                kv -> kv.leases().list().header().group(),
+                kv -> kv.elections().leader(KEY).header().group(),
+                GroupClientIT::watched,
+                GroupClientIT::pipelined,
+                GroupClientIT::crowded,
+                GroupClientIT::locked);
+    }
+
+    private static int watched(KvClient kv) {
+        try (Watch watch = kv.watch(WatchQuery.key(KEY))) {
+            Header put = kv.put(KEY, VALUE).header();
+            WatchUpdate next = watch.next();
+            while (next.isMark() || next.revision() < put.revision()) next = watch.next();
+            assertEquals(put.revision(), next.revision());
+            return put.group();
+        }
+    }
+
+    private static int pipelined(KvClient kv) {
+        try (Pipeline pipeline = kv.pipeline()) {
+            List<CompletableFuture<GetResult>> reads = new ArrayList<>();
+            for (int i = 0; i < 20; i++) {
+                var _ = pipeline.put(KEY, Bytes.utf8("v" + i));
+                reads.add(pipeline.get(KEY));
+            }
+            for (int i = 0; i < 20; i++) {
+                assertEquals(Bytes.utf8("v" + i), reads.get(i).join().kv().orElseThrow().value());
+            }
+            return reads.getLast().join().header().group();
+        }
+    }
+
+    /** So many calls at once that they go in batches. */
+    private static int crowded(KvClient kv) {
+        var puts = Stream.generate(() -> kv.putAsync(KEY, VALUE)).limit(200).toList();
+        assertEquals(
+                200, puts.stream().map(put -> put.join().header().revision()).distinct().count());
+        return puts.getLast().join().header().group();
+    }
+
+    private static int locked(KvClient kv) {
+        try (HeldLock lock = kv.locks().lock(VALUE)) {
+            return lock.fenced().put(KEY, VALUE).header().group();
+        }
+    }
+
+    @Test
+    void everyKindOfCallFindsTheGroupAndFindsTheNextOneOfTheSameName() {
+        List<KvClient> clients =
+                calls().stream().map(_ -> PatientClient.of(cluster.endpoints())).toList();
+        KvClient once = client.exactlyOnce().keyspace("again");
+        try {
+            for (String group : List.of("new", "new", "1")) {
+                kvctl(0, "keyspace create again --group " + group);
+                int number = admin.groups().of("again");
+                assertEquals(group.equals("1"), number == Groups.FIRST);
+                for (int i = 0; i < clients.size(); i++) {
+                    assertEquals(
+                            number,
+                            calls().get(i).applyAsInt(clients.get(i).keyspace("again")),
+                            "call " + i);
+                }
+                assertEquals(number, pipelined(once));
+                admin.keyspaces().delete("again");
+            }
+            int last = OwnGroup.create(admin, "again").get(KEY).header().group();
+            assertEquals(last, once.put(KEY, VALUE).header().group());
+            assertEquals(last, locked(clients.getLast().keyspace("again")));
+            admin.keyspaces().delete("again");
+            for (var call : calls())
+                assertRefused(Reason.KEYSPACE_NOT_FOUND, () -> call.applyAsInt(once));
+        } finally {
+            clients.forEach(KvClient::close);
+        }
+    }
+
+    private static void assertRefused(Reason reason, Runnable call) {
+        Throwable thrown = assertThrows(RuntimeException.class, call::run);
+        Throwable why = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        assertEquals(reason, assertInstanceOf(NotDoneException.class, why).reason());
+    }
+
+    @Test
+    void leasesLocksAndWatchesEndWithTheirGroup() {
+        KvClient brief = OwnGroup.create(client, "brief");
+        HeldLease lease = brief.leases().hold(HOUR);
+        try (HeldLock lock = brief.locks().lock(VALUE);
+                Watch watch = brief.watch(WatchQuery.key(KEY))) {
+            admin.keyspaces().delete("brief");
+            assertRefused(Reason.KEYSPACE_NOT_FOUND, () -> brief.history().compact(1));
+            OwnGroup.create(admin, "brief").leases().grant(lease.id(), HOUR);
+            lease.release().join();
+            assertEquals(List.of(lease.id()), brief.leases().list().leases());
+            assertEquals(Reason.LEASE_NOT_FOUND, lock.lost().join().reason());
+            assertRefused(
+                    Reason.KEYSPACE_NOT_FOUND,
+                    () -> {
+                        while (true) assertTrue(watch.next().isMark());
+                    });
+        }
+        admin.keyspaces().delete("brief");
+    }
+
+    @Test
+    void leasesAndFencesCountOnlyInTheirGroup() {
+        try (HeldLease lease = client.leases().hold(HOUR);
+                Leadership won = orders.elections().campaign(VALUE, VALUE)) {
+            assertRefused(Reason.LEASE_NOT_FOUND, () -> orders.put(KEY, VALUE, lease.id()));
+            assertEquals(ORDERS, won.proclaim(KEY).header().group());
+            assertRefused(
+                    Reason.UNSUPPORTED, () -> won.fenced().keyspace("default").put(KEY, VALUE));
+        }
+    }
+
+    @Test
+    void aSessionHasAFloorInEachGroup() {
+        Session session = client.session();
+        long first = session.put(KEY, VALUE).header().revision();
+        assertTrue(session.token().toString().startsWith("q1."));
+        long second = session.keyspace("orders").put(KEY, KEY).header().revision();
+        String token = session.token().toString();
+        assertTrue(token.startsWith("q2."), token);
+        assertShows(
+                "group 1 .* written revision "
+                        + first
+                        + "; in group 2 .* written revision "
+                        + second
+                        + "$",
+                "session show " + token);
+        for (KvdProcess node : cluster.nodes()) {
+            try (var near = PatientClient.of(node.clientAddress())) {
+                Session carried = near.keyspace("orders").session(Token.parse(token));
+                assertEquals(second, carried.get(KEY).kv().orElseThrow().modRevision());
+            }
+        }
+    }
+
+    @Test
+    void kvctlShowsGroupsAndMovesTheLeaderOfOne() {
+        for (String command :
+                List.of("group list", "status", "top --interval 100ms", "group describe 2")) {
+            assertShows("^2 +orders +raft +n[123] ", command);
+            assertShows(
+                    "\"group\":2,\"keyspace\":\"orders\"",
+                    command + (command.startsWith("top") ? " --count 1" : "") + " -o json");
+        }
+        assertShows("\"group\":2}}$", "group transfer-leader orders -o json");
+        assertShows("^n[123] +leader ", "group describe orders");
+        assertShows(" of 9999999 keys.* in group 2$", "keyspace alter orders --max-keys 9999999");
+        assertShows("\"name\":\"orders\".*\"group\":2", "keyspace list -o json");
+        assertShows(" of group 2: revision", "get --keyspace orders --explain key");
+        assertShows("^group 2$", "digest");
+        assertShows("^\\{[^\\[]*\\[[^\\[]*\"group\":2}}$", "digest --keyspace orders -o json");
+    }
+
+    @Test
+    void kvctlRefusesWhatNamesNoGroup() {
+        kvctl(1, "group describe 999");
+        kvctl(1, "group transfer-leader nowhere");
+        kvctl(1, "compact --keyspace nowhere 1");
+        kvctl(1, "keyspace create x --group new --engine none");
+        kvctl(2, "keyspace create x --group 2");
+        kvctl(2, "keyspace create x --engine raft");
+        kvctl(1, "verify --keyspaces orders,nowhere --seconds 3600");
+    }
+
+    @Test
+    void kvctlKeepsLeasesAndCompactionsInTheGroupOfItsKeyspace() {
+        String lease = kvctl(0, "lease grant --keyspace orders 1h").strip();
+        kvctl(1, "lease ttl " + lease);
+        kvctl(0, "put --keyspace orders leased v --lease " + lease);
+        kvctl(0, "lease keep-alive --once --keyspace orders " + lease);
+        assertShows("^" + lease + "$", "lease list --keyspace orders");
+        assertShows("1 keys removed", "lease revoke --keyspace orders " + lease);
+        long revision = orders.get(KEY).header().revision();
+        assertShows("in group 2, and removed", "compact --physical --keyspace orders " + revision);
+        String member = cluster.nodes().getFirst().clientAddress();
+        assertEquals(revision, client.inGroup(ORDERS).statusAsync(member).join().removedRevision());
+        assertEquals(0, orders.statusAsync(member).join().compactedRevision());
+    }
+
+    @Test
+    void verifyAndBenchWorkInSeveralKeyspacesAtOnce() {
+        Path saved = Distribution.freshDirectory("group-client-files").resolve("seen");
+        assertShows(
+                "(?s)^keyspace default: .*^keyspace orders: ",
+                "verify --keyspaces default,orders --seconds 3 --clients 3 --history " + saved);
+        kvctl(0, "verify --check " + saved + ".orders");
+        kvctl(0, "bench load --pipeline --keys 100 --keyspaces default,orders");
+        var loaded = RangeQuery.prefix(Bytes.utf8("bench/"));
+        assertEquals(50, client.count(loaded).count());
+        assertEquals(50, orders.count(loaded).count());
+    }
+
+    private void assertShows(String pattern, String command) {
+        String shown = kvctl(0, command);
+        assertTrue(
+                Pattern.compile(pattern, Pattern.MULTILINE).matcher(shown).find(),
+                command + ":\n" + shown);
+    }
+
+    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
+    private String kvctl(int code, String command) {
+        var out = new ByteArrayOutputStream();
+        var err = new StringWriter();
+        var environment = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "60s");
+        var streams =
+                new Streams(
+                        InputStream.nullInputStream(),
+                        out,
+                        new PrintWriter(err),
+                        false,
+                        false,
+                        false,
+                        environment);
+        int ended = Kvctl.run(command.split(" "), streams);
+        String shown = out.toString(StandardCharsets.UTF_8) + err;
+        assertEquals(code, ended, command + ":\n" + shown);
+        return shown;
+    }
+}
