@@ -207,6 +207,8 @@ final class NodeLog {
         for (Durable record : persist.records()) {
             switch (record) {
                 case Durable.Promised promised -> {}
+                case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
+                        throw new InvariantViolation("Raft writes " + record);
                 case Durable.Mended mended -> hole = Optional.empty();
                 case Durable.Truncated cut -> {
                     cutFrom = cut.from();
@@ -258,7 +260,10 @@ final class NodeLog {
     private void keep(Durable record) {
         switch (record) {
             case Durable.Promised promised -> promised(promised.promise());
-            case Durable.Mended mended -> {}
+            case Durable.Mended _,
+                    Durable.Reaccepted _,
+                    Durable.Learned _,
+                    Durable.Superseded _ -> {}
             case Durable.Truncated cut -> durable.last = Math.min(durable.last, cut.from() - 1);
             case Durable.Rebased rebased -> rebase(durable, rebased.base());
             case Durable.Written written -> {
@@ -338,7 +343,7 @@ final class NodeLog {
         return switch (record) {
             case Durable.Truncated cut -> cut.from();
             case Durable.Rebased rebased -> rebased.base().index() + 1;
-            case Durable.Promised _, Durable.Mended _, Durable.Written _ -> Long.MAX_VALUE;
+            default -> Long.MAX_VALUE;
         };
     }
 }

@@ -236,7 +236,8 @@ final class Operator {
                 case MembershipChange.Replace replace -> turnOff(replace.old());
                 case MembershipChange.AddVoters _,
                         MembershipChange.AddLearners _,
-                        MembershipChange.Promote _ -> {}
+                        MembershipChange.Promote _,
+                        MembershipChange.WriteQuorum _ -> {}
                 case MembershipChange.Readdress _ -> world.saw(Situation.MEMBER_MOVED);
             }
         }

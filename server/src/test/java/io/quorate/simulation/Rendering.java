@@ -52,6 +52,10 @@ final class Rendering {
                                 case Durable.Written written -> entries(written.entries());
                                 case Durable.Truncated cut -> "cut from " + cut.from();
                                 case Durable.Rebased rebased -> "anew behind " + rebased.base();
+                                case Durable.Reaccepted _,
+                                        Durable.Learned _,
+                                        Durable.Superseded _ ->
+                                        record.toString();
                                 case Durable.Mended mended -> "mended";
                             });
         }

@@ -29,6 +29,21 @@ public sealed interface Durable {
      */
     record Rebased(LogId base) implements Durable {}
 
+    /**
+     * The entries between two indexes, both included, were accepted in a later round than that of
+     * their ids. This holds for each until it is written again.
+     */
+    record Reaccepted(long first, long last, long round) implements Durable {}
+
+    /** The entries that were written last at all indexes up to this one are committed. */
+    record Learned(long index) implements Durable {}
+
+    /**
+     * Removes every entry up to an index, which the state machine durably contains. They may differ
+     * from the committed ones. Later entries stay.
+     */
+    record Superseded(long index) implements Durable {}
+
     /** The node has replaced any records that its journal had lost: see {@link Hole}. */
     record Mended() implements Durable {}
 }

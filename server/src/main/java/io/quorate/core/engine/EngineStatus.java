@@ -14,7 +14,7 @@ import java.util.SortedMap;
  * @param commitIndex the highest index that it knows to be committed
  * @param lastIndex the last index of its log, durable or not
  * @param matchIndexes on a leader: the highest index known to be durable on each other member
- * @param members the membership in force: the last one in the node's log
+ * @param members the membership in force
  * @param membersIndex the index of that membership's entry; 0 if the group began with it
  */
 public record EngineStatus(

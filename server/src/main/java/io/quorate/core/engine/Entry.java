@@ -17,7 +17,7 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
         NO_OP,
         /** A command for the state machine. */
         COMMAND,
-        /** The {@link Members} of the group, in force from the moment that a log holds them. */
+        /** The {@link Members} of the group, in force from when its engine says so. */
         MEMBERSHIP
     }
 

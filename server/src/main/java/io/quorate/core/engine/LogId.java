@@ -1,12 +1,18 @@
 package io.quorate.core.engine;
 
-/** Where an entry stands: its index, and the term (Raft) or ballot round (Paxos) that wrote it. */
+/**
+ * Where an entry stands: its index, and the term (Raft) or ballot round (Paxos) in which it was
+ * first proposed.
+ */
 public record LogId(long term, long index) implements Comparable<LogId> {
 
     /** Before the first entry, which has index 1. */
     public static final LogId NONE = new LogId(0, 0);
 
-    /** Orders logs by section 5.4.1: the later last term wins; in one term, the longer log wins. */
+    /**
+     * Orders Raft's logs by section 5.4.1: the later last term wins; in one term, the longer log
+     * wins.
+     */
     @Override
     public int compareTo(LogId other) {
         int byTerm = Long.compare(term, other.term);

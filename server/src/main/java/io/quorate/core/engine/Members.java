@@ -17,19 +17,22 @@ import java.util.function.Predicate;
 
 /**
  * The members of a group, the membership change under way, and the removed members. This is the
- * payload of an entry of kind {@link Entry.Kind#MEMBERSHIP}. A node's membership is the last such
- * entry in its log, committed or not.
+ * payload of an entry of kind {@link Entry.Kind#MEMBERSHIP}. Under Raft, a node's membership is the
+ * last such entry in its log, committed or not. Under Paxos it is the last one that the node knows
+ * to be chosen.
  *
  * <p>A change leads from one settled membership to another in three steps. New voters first are
  * learners until they have caught up ({@link Phase#CATCHING_UP}). Then every decision needs a
  * quorum of the old voters and one of the new voters ({@link Phase#JOINT}). Then the new voters
- * decide alone.
+ * decide alone. Paxos has no joint step.
  *
  * @param phase the phase of the change under way
  * @param members ascending by id
  * @param removed ids that never come back, in the order of their removal
+ * @param writeQuorum how many voters must hold an entry, if fewer than a majority; else {@link
+ *     #MAJORITY}
  */
-public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
+public record Members(Phase phase, List<Member> members, List<NodeId> removed, int writeQuorum) {
 
     /** The phases of a membership change. */
     public enum Phase {
@@ -50,6 +53,9 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
      */
     public static final int REMOVED_MAX = 1_024;
 
+    /** The write quorum that is a majority, however many voters there are. */
+    public static final int MAJORITY = 0;
+
     /** No members: the membership of a node that waits to be added. */
     public static final Members NONE = new Members(Phase.SETTLED, List.of(), List.of());
 
@@ -61,6 +67,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
         members = List.copyOf(members);
         removed = List.copyOf(removed);
         require(members.size() <= MEMBERS_MAX && removed.size() <= REMOVED_MAX, "too many ids");
+        require(writeQuorum >= 0 && writeQuorum <= MEMBERS_MAX, "no such write quorum");
         for (int i = 1; i < members.size(); i++) {
             boolean ascends = members.get(i - 1).id().compareTo(members.get(i).id()) < 0;
             require(ascends, "members are not ascending: " + members);
@@ -75,6 +82,11 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
                 members.stream().anyMatch(member -> member.now() == Standing.VOTER)
                         && members.stream().anyMatch(member -> member.next() == Standing.VOTER);
         require(members.isEmpty() ? phase == Phase.SETTLED : hasVoters, "there is no voter");
+    }
+
+    /** Members that write to a majority. */
+    public Members(Phase phase, List<Member> members, List<NodeId> removed) {
+        this(phase, members, removed, MAJORITY);
     }
 
     private static void require(boolean holds, String rule) {
@@ -178,7 +190,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
                 case GONE -> {}
             }
         }
-        return new Target(voters, learners);
+        return new Target(voters, learners, writeQuorum);
     }
 
     /**
@@ -199,12 +211,13 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
             Member learning = Member.unmet(id, address, Standing.LEARNER);
             changed.putIfAbsent(id, learning.towards(address, target.standingOf(id)));
         }
-        return new Members(Phase.CATCHING_UP, List.copyOf(changed.values()), removed);
+        return new Members(
+                Phase.CATCHING_UP, List.copyOf(changed.values()), removed, target.writeQuorum());
     }
 
     /** The change under way, in the phase in which old and new voters decide together. */
     public Members joint() {
-        return new Members(Phase.JOINT, members, removed);
+        return new Members(Phase.JOINT, members, removed, writeQuorum);
     }
 
     /** This membership after the current change has completed. */
@@ -216,7 +229,8 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
             else staying.add(member.settled());
         }
         int forgotten = Math.max(0, gone.size() - REMOVED_MAX);
-        return new Members(Phase.SETTLED, staying, gone.subList(forgotten, gone.size()));
+        return new Members(
+                Phase.SETTLED, staying, gone.subList(forgotten, gone.size()), writeQuorum);
     }
 
     /**
@@ -230,7 +244,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
         for (Member member : members) {
             known.add(isNews(member, met) ? member.met(met.get(member.id())) : member);
         }
-        return new Members(phase, known, removed);
+        return new Members(phase, known, removed, writeQuorum);
     }
 
     /** A loop, because a leader asks in every turn. */

@@ -23,25 +23,28 @@ import java.util.OptionalLong;
  *   each removed: id (1 + n)
  * </pre>
  *
- * <p>Format 1 has no incarnations. Nodes still read it, but write only format 2.
+ * <p>Format 1 has no incarnations. Nodes still read it, but do not write it. Format 3 ends with the
+ * write quorum (1), and is written only if that is no majority.
  */
 public final class MembersCodec {
 
     private static final byte FORMAT = 2;
     private static final byte FORMAT_WITHOUT_INCARNATIONS = 1;
+    private static final byte FORMAT_WITH_WRITE_QUORUM = 3;
     private static final int HEAD_BYTES = 6;
 
     private MembersCodec() {}
 
     /** Equal memberships have equal bytes. */
     public static Bytes encode(Members members) {
-        int size = HEAD_BYTES;
+        boolean isFlexible = members.writeQuorum() != Members.MAJORITY;
+        int size = HEAD_BYTES + (isFlexible ? 1 : 0);
         for (Member member : members.members()) {
             size += 1 + member.id().name().length() + 2 + member.address().length() + 2 + 8;
         }
         for (NodeId id : members.removed()) size += 1 + id.name().length();
         ByteBuffer to = ByteBuffer.allocate(size);
-        to.put(FORMAT).put(code(members.phase()));
+        to.put(isFlexible ? FORMAT_WITH_WRITE_QUORUM : FORMAT).put(code(members.phase()));
         to.putShort((short) members.members().size());
         to.putShort((short) members.removed().size());
         for (Member member : members.members()) {
@@ -52,6 +55,7 @@ public final class MembersCodec {
             to.putLong(member.incarnation().orElse(0));
         }
         for (NodeId id : members.removed()) put(to, id);
+        if (isFlexible) to.put((byte) members.writeQuorum());
         return Bytes.wrap(to.array());
     }
 
@@ -70,7 +74,8 @@ public final class MembersCodec {
         ByteBuffer from = ByteBuffer.wrap(bytes.array(), bytes.arrayOffset(), bytes.size());
         try {
             byte format = from.get();
-            if (format != FORMAT && format != FORMAT_WITHOUT_INCARNATIONS) return Optional.empty();
+            if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_WRITE_QUORUM)
+                return Optional.empty();
             Phase phase = phase(from.get());
             int members = Short.toUnsignedInt(from.getShort());
             int removed = Short.toUnsignedInt(from.getShort());
@@ -81,9 +86,10 @@ public final class MembersCodec {
             for (int i = 0; i < members; i++) list.add(member(from, format));
             List<NodeId> gone = new ArrayList<>(removed);
             for (int i = 0; i < removed; i++) gone.add(id(from));
+            int writeQuorum = format == FORMAT_WITH_WRITE_QUORUM ? from.get() : Members.MAJORITY;
             return from.hasRemaining()
                     ? Optional.empty()
-                    : Optional.of(new Members(phase, list, gone));
+                    : Optional.of(new Members(phase, list, gone, writeQuorum));
         } catch (BufferUnderflowException | IllegalArgumentException bad) {
             return Optional.empty();
         }

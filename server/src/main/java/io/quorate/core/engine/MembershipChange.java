@@ -31,6 +31,9 @@ public sealed interface MembershipChange {
     /** Peers reach these members at other addresses from now on. */
     record Readdress(SortedMap<NodeId, String> addresses) implements MembershipChange {}
 
+    /** So many voters must hold an entry from now on, or {@link Members#MAJORITY}. */
+    record WriteQuorum(int voters) implements MembershipChange {}
+
     /**
      * The result of a requested change: the target membership, or the reason why the change is
      * invalid.
@@ -81,6 +84,7 @@ public sealed interface MembershipChange {
                         }
                         yield firstUnknown(members, before, ids).or(() -> firstVoter(before, ids));
                     }
+                    case WriteQuorum _ -> Optional.empty();
                     case Readdress(var addresses) -> {
                         addresses.forEach(
                                 (id, address) ->
@@ -90,7 +94,8 @@ public sealed interface MembershipChange {
                     }
                 };
         if (unfit.isPresent()) return new Aim.Unfit(unfit.get());
-        var target = new Target(voters, learners);
+        int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
+        var target = new Target(voters, learners, writeQuorum);
         Optional<Refusal> refusal = target.whyNotFrom(members);
         return refusal.isPresent() ? new Aim.Unfit(refusal.get()) : new Aim.At(target);
     }

@@ -41,6 +41,8 @@ public sealed interface Refusal {
             BAD_ADDRESS,
             NO_VOTER_LEFT,
             TOO_MANY_MEMBERS,
+            BAD_WRITE_QUORUM,
+            QUORUMS_ARE_FIXED,
             CHANGES_NOTHING
         }
     }

@@ -17,12 +17,19 @@ import java.util.TreeSet;
  *
  * @param voters the voters, with their addresses
  * @param learners the learners, with their addresses
+ * @param writeQuorum as in {@link Members}
  */
-public record Target(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
+public record Target(
+        SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
 
     public Target {
         voters = Collections.unmodifiableSortedMap(new TreeMap<>(voters));
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
+    }
+
+    /** A target whose voters write to a majority. */
+    public Target(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
+        this(voters, learners, Members.MAJORITY);
     }
 
     /** The ids of all voters and learners. */
@@ -52,6 +59,9 @@ public record Target(SortedMap<NodeId, String> voters, SortedMap<NodeId, String>
         if (together.size() > Members.MEMBERS_MAX) {
             return unfit(Problem.TOO_MANY_MEMBERS, Optional.empty());
         }
+        if (writeQuorum != members.writeQuorum() && !hasFitWriteQuorum()) {
+            return unfit(Problem.BAD_WRITE_QUORUM, Optional.empty());
+        }
         var taken = new TreeSet<String>();
         for (NodeId id : ids()) {
             String address = addressOf(id).orElseThrow();
@@ -67,6 +77,12 @@ public record Target(SortedMap<NodeId, String> voters, SortedMap<NodeId, String>
         return equals(members.target())
                 ? unfit(Problem.CHANGES_NOTHING, Optional.empty())
                 : Optional.empty();
+    }
+
+    /** With a write quorum of one, no election could follow the loss of any voter. */
+    private boolean hasFitWriteQuorum() {
+        return writeQuorum == Members.MAJORITY
+                || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);
     }
 
     private static Optional<Refusal> unfit(Problem problem, Optional<NodeId> node) {

@@ -2,9 +2,12 @@ package io.quorate.core.raft;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Incarnations;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.Refusal.UnfitChange;
+import io.quorate.core.engine.Refusal.UnfitChange.Problem;
 import io.quorate.core.engine.Target;
 
 import java.util.Optional;
@@ -101,6 +104,8 @@ final class Reconfiguration {
         if (state.memberships.isUncommitted() || state.members().isJoint() || asked.isPresent()) {
             return Optional.of(new Refusal.ChangeInProgress());
         }
+        if (target.writeQuorum() != state.members().writeQuorum())
+            return Optional.of(new UnfitChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()));
         Optional<Refusal> unfit = target.whyNotFrom(state.members());
         if (unfit.isPresent()) return unfit;
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());

@@ -67,6 +67,9 @@ final class BatchEncoder {
             case Durable.Truncated truncated -> truncateSuffix(group, truncated.from());
             case Durable.Rebased rebased -> rebase(group, rebased.base());
             case Durable.Mended mended -> header(group.value(), Layout.MENDED, (byte) 0, 0);
+            case Durable.Reaccepted run -> reaccepted(group, run);
+            case Durable.Learned(long index) -> learned(group, index);
+            case Durable.Superseded(long index) -> compactionPoint(group, index);
             case Durable.Written written -> {
                 for (Entry entry : written.entries()) entry(group, entry);
             }
@@ -102,6 +105,16 @@ final class BatchEncoder {
     private void rebase(GroupId group, LogId base) {
         header(group.value(), Layout.REBASE, (byte) 0, 16);
         buffer.putLong(base.index()).putLong(base.term());
+    }
+
+    private void reaccepted(GroupId group, Durable.Reaccepted run) {
+        header(group.value(), Layout.REACCEPTED, (byte) 0, Layout.REACCEPTED_BODY_BYTES);
+        buffer.putLong(run.first()).putLong(run.last()).putLong(run.round());
+    }
+
+    void learned(GroupId group, long index) {
+        header(group.value(), Layout.LEARNED, (byte) 0, 8);
+        buffer.putLong(index);
     }
 
     void oldestSegment(long number) {

@@ -1,6 +1,7 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Acceptances;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Hole;
@@ -11,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -35,7 +37,12 @@ final class GroupLog {
     private long released;
     private boolean isRecorded;
 
-    /** The last extent, as long as the next entry may join it. */
+    private OptionalLong learned = OptionalLong.empty();
+
+    /** By index, the rounds of entries that were accepted again and are not learned yet. */
+    private final TreeMap<Long, Long> rounds = new TreeMap<>();
+
+    /** The newest extent, as long as the next entry may join it. */
     private Extent growing;
 
     private int growingBytes;
@@ -116,6 +123,24 @@ final class GroupLog {
         hole = Optional.of(lost);
     }
 
+    /** Up to here the entries are committed; empty if the group's engine does not record that. */
+    OptionalLong learned() {
+        return learned;
+    }
+
+    void learned(long index) {
+        learned = OptionalLong.of(index);
+        rounds.headMap(index, true).clear();
+    }
+
+    void reaccepted(long first, long last, long round) {
+        for (long index = first; index <= last; index++) rounds.put(index, round);
+    }
+
+    Acceptances acceptances() {
+        return new Acceptances(learned.orElse(0), new TreeMap<>(rounds));
+    }
+
     void mended() {
         hole = Optional.empty();
     }
@@ -123,6 +148,8 @@ final class GroupLog {
     /** Adds an entry, which a batch of a segment has between two offsets. */
     void entry(Segment segment, int batchAt, int from, int to, long index) {
         if (index <= released) return;
+        rounds.remove(index);
+        giveWayTo(index);
         if (growing != null
                 && growing.last + 1 == index
                 && growing.segment == segment
@@ -133,10 +160,8 @@ final class GroupLog {
             growing.recordsTo = to;
             return;
         }
-        giveWayTo(index);
-        var extent = new Extent(segment, batchAt, from, to, index, index);
-        add(extent);
-        growing = extents.lastEntry().getValue() == extent ? extent : null;
+        growing = new Extent(segment, batchAt, from, to, index, index);
+        add(growing);
         growingBytes = to - from;
     }
 
@@ -165,7 +190,12 @@ final class GroupLog {
             switch (record) {
                 case Durable.Truncated(long from) -> requireNotReleased(group, from);
                 case Durable.Rebased(LogId base) -> requireNotReleased(group, base.index() + 1);
-                case Durable.Written _, Durable.Promised _, Durable.Mended _ -> {}
+                case Durable.Written _,
+                        Durable.Promised _,
+                        Durable.Mended _,
+                        Durable.Reaccepted _,
+                        Durable.Learned _,
+                        Durable.Superseded _ -> {}
             }
         }
     }

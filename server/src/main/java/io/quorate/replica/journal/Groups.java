@@ -105,6 +105,7 @@ final class Groups {
         for (Map.Entry<GroupId, GroupLog> group : logs.entrySet()) {
             words.promise(group.getKey(), group.getValue().promise());
             words.compactionPoint(group.getKey(), group.getValue().released());
+            group.getValue().learned().ifPresent(index -> words.learned(group.getKey(), index));
         }
         return words;
     }
@@ -174,6 +175,12 @@ final class Groups {
                         case Layout.REBASE -> log.rebase(buffer.getLong(body));
                         case Layout.COMPACTION_POINT -> log.release(buffer.getLong(body));
                         case Layout.MENDED -> log.mended();
+                        case Layout.LEARNED -> log.learned(buffer.getLong(body));
+                        case Layout.REACCEPTED ->
+                                log.reaccepted(
+                                        buffer.getLong(body),
+                                        buffer.getLong(body + 8),
+                                        buffer.getLong(body + 16));
                         default ->
                                 throw JournalDamaged.at(
                                         segment.name, offset, "a record of unknown kind " + kind);
@@ -203,6 +210,7 @@ final class Groups {
             case Layout.ENTRY -> Layout.ENTRY_BODY_BYTES;
             case Layout.REBASE, Layout.RESUMED -> 16;
             case Layout.MENDED -> 0;
+            case Layout.REACCEPTED -> Layout.REACCEPTED_BODY_BYTES;
             default -> 8;
         };
     }

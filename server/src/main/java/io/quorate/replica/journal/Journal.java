@@ -137,7 +137,8 @@ public final class Journal implements AutoCloseable {
         var firstWord = new Durable.Promised(Promise.NONE);
         if (isBlank) write(List.of(new Append(group, List.of(firstWord))));
         return new Recovered(log.promise(), base, tail.entries(), follows)
-                .behind(follows ? tail.skipped() : Skipped.NOTHING)
+                .with(log.acceptances())
+                .behind(follows || log.learned().isPresent() ? tail.skipped() : Skipped.NOTHING)
                 .withHole(log.hole());
     }
 
@@ -172,7 +173,13 @@ public final class Journal implements AutoCloseable {
                 }
                 return;
             }
-            case Durable.Truncated _, Durable.Rebased _, Durable.Promised _, Durable.Mended _ -> {}
+            case Durable.Truncated _,
+                    Durable.Rebased _,
+                    Durable.Promised _,
+                    Durable.Mended _,
+                    Durable.Reaccepted _,
+                    Durable.Learned _,
+                    Durable.Superseded _ -> {}
         }
         makeRoomFor((int) Layout.recordsBytes(record));
         encoder.record(group, record);

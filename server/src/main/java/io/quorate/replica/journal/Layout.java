@@ -115,6 +115,14 @@ final class Layout {
     /** No body. The group does not need its lost records any more. */
     static final byte MENDED = 8;
 
+    /** Body: the first index (8), the last (8), and the round (8) in which they were accepted. */
+    static final byte REACCEPTED = 9;
+
+    /** Body: the index up to which the group's entries are committed (8). */
+    static final byte LEARNED = 10;
+
+    static final int REACCEPTED_BODY_BYTES = 24;
+
     /** Bytes of an entry's body before its payload. */
     static final int ENTRY_BODY_BYTES = 16;
 
@@ -209,7 +217,8 @@ final class Layout {
         return switch (durable) {
             case Durable.Rebased rebased -> idBytes();
             case Durable.Promised promised -> promiseBytes(promised.promise());
-            case Durable.Truncated truncated -> numberBytes();
+            case Durable.Truncated _, Durable.Learned _, Durable.Superseded _ -> numberBytes();
+            case Durable.Reaccepted _ -> RECORD_HEADER_BYTES + REACCEPTED_BODY_BYTES;
             case Durable.Mended mended -> RECORD_HEADER_BYTES;
             case Durable.Written written -> {
                 long bytes = 0;

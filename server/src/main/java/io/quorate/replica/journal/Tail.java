@@ -27,6 +27,8 @@ record Tail(Skipped skipped, List<Entry> entries) {
         var newest = new ArrayDeque<Entry>();
         var lastOfTerms = new ArrayList<LogId>();
         var memberships = new ArrayList<Entry>();
+        // Entries above the learned ones may have gaps, so they cannot be summed up.
+        long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;
         while (true) {
@@ -36,7 +38,9 @@ record Tail(Skipped skipped, List<Entry> entries) {
             for (Entry entry : read) {
                 newest.add(entry);
                 bytes += entry.bytes();
-                while (bytes > bytesMax && newest.size() > 1) {
+                while (bytes > bytesMax
+                        && newest.size() > 1
+                        && newest.peek().index() <= skippable) {
                     Entry skipped = newest.remove();
                     bytes -= skipped.bytes();
                     skip(skipped, lastOfTerms, memberships);

@@ -82,6 +82,7 @@ final class Rendering {
             case Durable.Written(List<Entry> entries) -> "write=" + entries(entries);
             case Durable.Rebased(LogId base) -> "rebase=" + base.term() + "/" + base.index();
             case Durable.Truncated(long from) -> "truncate=" + from;
+            case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ -> record.toString();
             case Durable.Mended() -> "mended";
         };
     }

@@ -228,6 +228,8 @@ final class SimulatedServer {
                 for (Entry entry : entries) durableLog.put(entry.index(), entry);
             }
             case Durable.Rebased(LogId base) -> durableLog.clear();
+            case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
+                    throw new AssertionError("Raft writes " + record);
             case Durable.Mended() -> hole = Optional.empty();
             case Durable.Truncated(long from) -> durableLog.tailMap(from, true).clear();
         }

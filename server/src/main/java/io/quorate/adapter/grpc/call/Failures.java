@@ -232,6 +232,8 @@ public final class Failures {
             case BAD_ADDRESS -> "the address of " + node + " is invalid";
             case NO_VOTER_LEFT -> "no voter would be left";
             case TOO_MANY_MEMBERS -> "a cluster has at most " + Members.MEMBERS_MAX + " members";
+            case BAD_WRITE_QUORUM -> "a write quorum is from 2 to a majority of the voters";
+            case QUORUMS_ARE_FIXED -> "this group's engine always writes to a majority";
             case CHANGES_NOTHING -> "this would change nothing";
         };
     }

@@ -1,7 +1,6 @@
-package io.quorate.core.raft;
+package io.quorate.core.engine;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Members;
 
 import java.util.Collections;
 import java.util.SortedMap;
@@ -12,7 +11,7 @@ import java.util.TreeMap;
  * those that the membership lacks into the log. So every member recognizes a node that lost its
  * disk, even if it has never met that node before.
  */
-final class Incarnations {
+public final class Incarnations {
 
     /**
      * The most nodes that are remembered: every member, and as many that may still become members.
@@ -25,12 +24,12 @@ final class Incarnations {
      * A node introduced itself. If there are too many, nodes that are no members are forgotten. If
      * one of them becomes a member, it introduces itself again.
      */
-    void met(NodeId node, long incarnation, Members members) {
+    public void met(NodeId node, long incarnation, Members members) {
         if (met.size() >= MET_MAX) met.keySet().retainAll(members.ids());
         met.put(node, incarnation);
     }
 
-    SortedMap<NodeId, Long> all() {
+    public SortedMap<NodeId, Long> all() {
         return Collections.unmodifiableSortedMap(met);
     }
 }
