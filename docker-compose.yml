@@ -7,6 +7,8 @@
 # QUORATE_HTTP_PORT_1 (to _3) set other ports of the host. KVD_JAVA_OPTS gives the nodes options
 # for the JVM, such as another -Xmx.
 #
+# The nodes reach each other on port 7201 of their own network, over TCP and UDP.
+#
 # --profile observe adds Prometheus (127.0.0.1:9090) and Grafana with a dashboard (127.0.0.1:3000).
 version: "3.8"
 

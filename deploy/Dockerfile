@@ -27,7 +27,7 @@ ENV KVD_DATA_DIR=/var/lib/quorate \
 USER quorate
 WORKDIR /var/lib/quorate
 VOLUME /var/lib/quorate
-EXPOSE 7101 7201 7301
+EXPOSE 7101 7201 7201/udp 7301
 
 # Healthy means that the node can serve a linearizable read.
 HEALTHCHECK --interval=2s --timeout=3s --start-period=30s --retries=3 CMD ["kvd-ready"]

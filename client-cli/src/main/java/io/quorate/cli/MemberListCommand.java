@@ -2,11 +2,13 @@ package io.quorate.cli;
 
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Liveness;
 import io.quorate.client.MemberStatus.Peer;
 import io.quorate.client.MemberStatus.Phase;
 import io.quorate.client.MemberStatus.Standing;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.HexFormat;
@@ -21,13 +23,19 @@ import java.util.Locale;
             "is under way. MATCH is the last log entry that is known to be on the member's disk,",
             "and LAG how many entries that is behind the leader. Only a leader knows them.",
             "INCARNATION is the number of the member's data directory: a node with a new directory",
-            "has another one.",
+            "has another one. LIVENESS is what the members' probes say: 'alive', 'suspect', 'dead'",
+            "or 'unknown'.",
             "",
             "Examples:",
             "  kvctl member list",
             "  kvctl member list -o json"
         })
 final class MemberListCommand extends Subcommand {
+
+    @Option(
+            names = "--liveness",
+            description = "Show the column LIVENESS even if the output is not a terminal.")
+    private boolean showsLiveness;
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
@@ -36,7 +44,10 @@ final class MemberListCommand extends Subcommand {
             streams.line(json(view));
             return ExitCode.DONE;
         }
-        table(view).print(streams);
+        Table table = table(view);
+        // Scripts take the last word of a row for the peer address.
+        if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
+        table.print(streams);
         String note = note(view);
         if (!note.isEmpty()) streams.line(note);
         return ExitCode.DONE;
@@ -52,11 +63,13 @@ final class MemberListCommand extends Subcommand {
                         "LAG",
                         "INCARNATION",
                         "ADDRESS",
-                        "PEER ADDRESS");
+                        "PEER ADDRESS",
+                        "LIVENESS");
         for (Peer peer : view.best().members()) {
             boolean leads = peer.id().equals(view.best().leader());
+            boolean isWell = peer.connected() && peer.liveness() != Liveness.DEAD;
             table.row(
-                    leads ? Table.Tone.GOOD : peer.connected() ? Table.Tone.PLAIN : Table.Tone.BAD,
+                    leads ? Table.Tone.GOOD : isWell ? Table.Tone.PLAIN : Table.Tone.BAD,
                     peer.id(),
                     counts(peer),
                     state(view, peer),
@@ -64,7 +77,8 @@ final class MemberListCommand extends Subcommand {
                     view.isLeader() ? Long.toString(lag(view, peer)) : "?",
                     incarnation(peer),
                     peer.clientAddress().isEmpty() ? "?" : peer.clientAddress(),
-                    peer.peerAddress());
+                    peer.peerAddress(),
+                    liveness(peer));
         }
         return table;
     }
@@ -86,6 +100,10 @@ final class MemberListCommand extends Subcommand {
     private static String state(ClusterView view, Peer peer) {
         if (peer.id().equals(view.best().leader())) return "leader";
         return peer.connected() ? "up" : "not connected";
+    }
+
+    private static String liveness(Peer peer) {
+        return peer.liveness().name().toLowerCase(Locale.ROOT);
     }
 
     private static long lag(ClusterView view, Peer peer) {
@@ -132,6 +150,7 @@ final class MemberListCommand extends Subcommand {
             json.field("incarnation", incarnation(peer))
                     .field("client_address", peer.clientAddress())
                     .field("peer_address", peer.peerAddress())
+                    .field("liveness", liveness(peer))
                     .end();
         }
         json.endList().list("removed");

@@ -34,6 +34,11 @@ final class Table {
         rows.add(new Row(tone, List.of(cells)));
     }
 
+    /** Leaves the last column out. No row may span it. */
+    void dropLastColumn() {
+        rows.replaceAll(row -> new Row(row.tone(), row.cells().subList(0, row.cells().size() - 1)));
+    }
+
     void print(Streams streams) throws Streams.BrokenStream {
         int columns = rows.getFirst().cells().size();
         int[] widths = new int[columns];

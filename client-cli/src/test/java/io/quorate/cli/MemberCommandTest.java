@@ -43,6 +43,19 @@ final class MemberCommandTest {
     }
 
     @Test
+    void scriptsGetTheColumnOfLivenessOnlyIfTheyAsk() {
+        kvctl("member", "add", "n4=10.0.0.4:7201");
+        assertTrue(kvctl("member", "list").out().endsWith(" 10.0.0.4:7201\n"));
+        assertEquals(
+                List.of("LIVENESS", "alive", "alive", "alive", "unknown"),
+                kvctl("member", "list", "--liveness")
+                        .out()
+                        .lines()
+                        .map(line -> line.substring(line.lastIndexOf(' ') + 1))
+                        .toList());
+    }
+
+    @Test
     void withoutALeaderTheListSaysWhoseWordItIs() {
         cluster.depose();
         Ran list = kvctl("member", "list");

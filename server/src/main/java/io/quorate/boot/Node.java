@@ -14,6 +14,7 @@ import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
+import io.quorate.adapter.loop.Glimpse;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeReading;
@@ -22,6 +23,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Limits;
@@ -67,6 +69,8 @@ public final class Node implements AutoCloseable {
     private final Hosting hosting;
     private final Commons commons;
     private final HostedGroup first;
+    private final Lookout lookout;
+    private final Glimpse<SwimStatus> liveness;
     private final ExecutorService pool;
     private final GrpcPeers peers;
     private final GrpcServers servers;
@@ -175,6 +179,8 @@ public final class Node implements AutoCloseable {
                         GroupId.FIRST,
                         config.consensus().engine(),
                         GroupStorage.first(storage));
+        this.lookout = new Lookout(commons);
+        this.liveness = new Glimpse<>(eventLoop, lookout::status);
         this.ownClient =
                 new OwnClient(
                         consoleLoops,
@@ -220,6 +226,7 @@ public final class Node implements AutoCloseable {
         } catch (IOException refused) {
             throw new CannotStart(refused.getMessage(), refused);
         }
+        lookout.listen();
         isListening = true;
         loop.start(
                 now -> {
@@ -267,6 +274,7 @@ public final class Node implements AutoCloseable {
     private NodeReading reading() {
         return new NodeReading(
                 status(),
+                liveness.get(),
                 loop.mailboxDepth(),
                 loop.refused() + servers.requestsRefused(),
                 servers.connections(),

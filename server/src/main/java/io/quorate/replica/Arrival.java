@@ -17,6 +17,7 @@ import io.quorate.replica.watch.WatchSignal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** Something that arrives at a replica between two turns. */
 public sealed interface Arrival {
@@ -137,6 +138,12 @@ public sealed interface Arrival {
 
     /** The connection on which a peer sends to this node was closed. */
     record PeerClosed(NodeId peer) implements Arrival {}
+
+    /**
+     * These members seem not to answer, and all others do. That is a guess: nothing may depend on
+     * it for safety.
+     */
+    record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements Arrival {}
 
     /** Everything up to this ticket is durable. */
     record Persisted(long ticket) implements Arrival {}

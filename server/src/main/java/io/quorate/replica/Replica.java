@@ -205,6 +205,7 @@ public final class Replica implements Resident {
             case Arrival.HistoryRead(PageRead read) -> removal.take(read);
             case Arrival.OfWatch of -> ports.watches().take(of.signal());
             case Arrival.PeerClosed closed -> step(new Input.ConnectionClosed(closed.peer()));
+            case Arrival.Liveness _ -> {} // Engines have their own timeouts.
             case Arrival.Persisted persisted -> {
                 effects.durable(persisted.ticket());
                 step(new Input.Persisted(persisted.ticket()));

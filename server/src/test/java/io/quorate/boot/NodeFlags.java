@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** Command lines of nodes that run in tests. */
 final class NodeFlags {
@@ -14,6 +17,8 @@ final class NodeFlags {
 
     /** From here on, the system takes ports for outgoing connections. */
     private static final int PORTS_END = 32_000;
+
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private NodeFlags() {}
 
@@ -27,8 +32,20 @@ final class NodeFlags {
         for (int i = 0; i < others.length; i++) {
             cluster.append(",n").append(i + 2).append('=').append(others[i]);
         }
+        return member("n1", cluster.toString(), directory);
+    }
+
+    /** The nodes n1 to n3, each in a directory of its name. */
+    static List<List<String>> ofThree(Path parent) {
+        String cluster = "n1=%s,n2=%s,n3=%s".formatted(freeAddress(), freeAddress(), freeAddress());
+        return Stream.of("n1", "n2", "n3")
+                .map(id -> member(id, cluster, parent.resolve(id)))
+                .toList();
+    }
+
+    private static List<String> member(String id, String cluster, Path directory) {
         return List.of(
-                "--id=n1",
+                "--id=" + id,
                 "--initial-cluster=" + cluster,
                 "--client-listen=" + freeAddress(),
                 "--http-listen=" + freeAddress(),
@@ -40,6 +57,7 @@ final class NodeFlags {
     private static String freeAddress() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(PORTS_FIRST, PORTS_END);
+            if (!GIVEN.add(port)) continue;
             try (var free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return "127.0.0.1:" + free.getLocalPort();
             } catch (IOException taken) {

@@ -106,6 +106,17 @@ public record MemberStatus(
         OTHER
     }
 
+    /** What the probes of one member say about another. */
+    public enum Liveness {
+        ALIVE,
+        /** It has missed a probe, and may still answer. */
+        SUSPECT,
+        /** It has not answered in time. It is alive again as soon as it answers. */
+        DEAD,
+        /** Nothing is known yet, or one of the two runs a release without probes. */
+        UNKNOWN
+    }
+
     /** Whether a member votes. */
     public enum Standing {
         VOTER,
@@ -135,5 +146,31 @@ public record MemberStatus(
             long matchIndex,
             Standing standing,
             Standing next,
-            long incarnation) {}
+            long incarnation,
+            Liveness liveness) {
+
+        /** A member whose liveness is unknown. */
+        public Peer(
+                String id,
+                String peerAddress,
+                String clientAddress,
+                boolean learner,
+                boolean connected,
+                long matchIndex,
+                Standing standing,
+                Standing next,
+                long incarnation) {
+            this(
+                    id,
+                    peerAddress,
+                    clientAddress,
+                    learner,
+                    connected,
+                    matchIndex,
+                    standing,
+                    next,
+                    incarnation,
+                    Liveness.UNKNOWN);
+        }
+    }
 }

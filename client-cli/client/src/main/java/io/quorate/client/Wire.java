@@ -144,6 +144,15 @@ final class Wire {
                 kv.getLease());
     }
 
+    private static MemberStatus.Liveness liveness(io.quorate.v1.Liveness liveness) {
+        return switch (liveness) {
+            case LIVENESS_ALIVE -> MemberStatus.Liveness.ALIVE;
+            case LIVENESS_SUSPECT -> MemberStatus.Liveness.SUSPECT;
+            case LIVENESS_DEAD -> MemberStatus.Liveness.DEAD;
+            case LIVENESS_UNSPECIFIED, UNRECOGNIZED -> MemberStatus.Liveness.UNKNOWN;
+        };
+    }
+
     static MemberStatus status(String address, StatusResponse response) {
         var members = new ArrayList<MemberStatus.Peer>();
         for (io.quorate.v1.Member member : response.getMembersList()) {
@@ -157,7 +166,8 @@ final class Wire {
                             member.getMatchIndex(),
                             standing(member.getStanding()),
                             standing(member.getNext()),
-                            member.getIncarnation()));
+                            member.getIncarnation(),
+                            liveness(member.getLiveness())));
         }
         return new MemberStatus(
                 address,

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.Liveness;
 import io.quorate.v1.Member;
 import io.quorate.v1.MembershipPhase;
 import io.quorate.v1.NewMember;
@@ -52,6 +53,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                             .setClientAddress(each.address())
                             .setPeerAddress(cluster.moved.getOrDefault(each.id(), PEER_ADDRESS))
                             .setConnected(true)
+                            .setLiveness(Liveness.LIVENESS_ALIVE)
                             .setMatchIndex(each == member ? 41 : 39)
                             .setIncarnation(0xF00D));
         }

@@ -11,8 +11,10 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.swim.Verdict;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.ReplicaStatus;
+import io.quorate.v1.Liveness;
 import io.quorate.v1.Member;
 import io.quorate.v1.MembershipPhase;
 import io.quorate.v1.Role;
@@ -79,6 +81,7 @@ final class StatusDescription {
             description
                     .setClientAddress(self.clientAddress())
                     .setConnected(true)
+                    .setLiveness(Liveness.LIVENESS_ALIVE)
                     .setMatchIndex(engine.lastIndex())
                     .setIncarnation(self.incarnation())
                     .setClusterVersionMax(ClusterVersion.NEWEST);
@@ -86,11 +89,21 @@ final class StatusDescription {
             description
                     .setClientAddress(directory.clientAddress(id).orElse(""))
                     .setConnected(directory.isConnected(id))
+                    .setLiveness(liveness(directory.probes().on(id)))
                     .setMatchIndex(engine.matchIndexes().getOrDefault(id, 0L))
                     .setIncarnation(member.incarnation().orElse(directory.incarnation(id)))
                     .setClusterVersionMax(directory.clusterVersion(id));
         }
         return description.build();
+    }
+
+    private static Liveness liveness(Verdict verdict) {
+        return switch (verdict) {
+            case UNKNOWN -> Liveness.LIVENESS_UNSPECIFIED;
+            case ALIVE -> Liveness.LIVENESS_ALIVE;
+            case SUSPECT -> Liveness.LIVENESS_SUSPECT;
+            case DEAD -> Liveness.LIVENESS_DEAD;
+        };
     }
 
     static Role role(EngineStatus.Role role) {

@@ -181,8 +181,8 @@ public final class NodeLoop implements Mailboxes {
         passSoon();
     }
 
-    /** Everything that a task throws is logged and ends the process. */
-    private void guard(Runnable task) {
+    /** Runs a task at once. Everything that it throws ends the process. On the loop. */
+    public void guard(Runnable task) {
         if (isDead) return;
         try {
             task.run();

@@ -37,6 +37,9 @@ public final class NodeMetrics implements AutoCloseable {
     private final Counter sessionWaitsFailed;
     private final Counter storeStalls;
     private final DiskMetrics disk = new DiskMetrics(meters, this::reading);
+    private final Tables tables = new Tables(meters);
+    private final LivenessMetrics liveness =
+            new LivenessMetrics(meters, tables, () -> reading().liveness());
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
     private final SnapshotMetrics snapshots = new SnapshotMetrics(meters);
@@ -170,6 +173,11 @@ public final class NodeMetrics implements AutoCloseable {
         return peers;
     }
 
+    /** The metrics of the failure detector. */
+    public LivenessMetrics liveness() {
+        return liveness;
+    }
+
     /** The metrics of the disk. */
     public DiskMetrics disk() {
         return disk;
@@ -199,6 +207,7 @@ public final class NodeMetrics implements AutoCloseable {
     public String scrape() {
         scraped = Optional.of(source.get());
         try {
+            tables.refresh();
             return registry.scrape();
         } finally {
             scraped = Optional.empty();

@@ -1,11 +1,13 @@
 package io.quorate.adapter.metrics;
 
+import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.ReplicaStatus;
 
 /**
  * The state of a node at a moment.
  *
  * @param replica the replica's status
+ * @param liveness what the failure detector knows
  * @param mailboxDepth the number of arrivals that the last turn found
  * @param requestsRefused the requests refused because of the limit on requests in flight
  * @param connections the open connections of clients
@@ -15,6 +17,7 @@ import io.quorate.replica.ReplicaStatus;
  */
 public record NodeReading(
         ReplicaStatus replica,
+        SwimStatus liveness,
         int mailboxDepth,
         long requestsRefused,
         int connections,

@@ -20,6 +20,9 @@ public final class ClusterVersion {
     /** The version that brought the directory, and groups beside the first. */
     public static final int WITH_GROUPS = 3;
 
+    /** The version whose members answer the probes of the failure detector. */
+    public static final int WITH_PROBES = 3;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_GROUPS;
 

@@ -52,6 +52,7 @@ public final class Residents implements Mailboxes {
     private final Map<GroupId, Seat> seats = new LinkedHashMap<>();
     private final Queue<Seat> line = new ArrayDeque<>();
     private final NavigableMap<NodeId, Arrival.Met> met = new TreeMap<>();
+    private Optional<Arrival.Liveness> liveness = Optional.empty();
     private boolean hasRoom = true;
     private Optional<Failure> obstacle = Optional.empty();
     private int requests;
@@ -73,6 +74,7 @@ public final class Residents implements Mailboxes {
         var seat = new Seat(resident);
         InvariantViolation.require(seats.put(group, seat) == null, "%s moves in twice", group);
         seat.mailbox.addAll(met.values());
+        liveness.ifPresent(seat.mailbox::add);
         if (!hasRoom) seat.mailbox.add(new Arrival.JournalRoom(false));
         queue(seat);
     }
@@ -107,6 +109,7 @@ public final class Residents implements Mailboxes {
     public void postAll(Arrival arrival) {
         if (arrival instanceof Arrival.Met peer) met.put(peer.node(), peer);
         if (arrival instanceof Arrival.PeerClosed(NodeId peer)) met.remove(peer);
+        if (arrival instanceof Arrival.Liveness latest) liveness = Optional.of(latest);
         if (arrival instanceof Arrival.JournalRoom room) hasRoom = room.hasRoom();
         for (Seat seat : seats.values()) deliver(seat, arrival);
     }

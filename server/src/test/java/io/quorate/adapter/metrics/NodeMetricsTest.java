@@ -8,6 +8,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Members;
+import io.quorate.core.swim.SwimStatus;
+import io.quorate.core.swim.Verdict;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
@@ -300,7 +302,14 @@ class NodeMetricsTest {
                         Role.FOLLOWER, 3, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
         var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, Underway.NOTHING);
         return new NodeReading(
-                replica, 0, 0, 0, 0, new CallsReading(0, 0, 0, 0), new DiskReading(1, 0, 0, 0));
+                replica,
+                new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
+                0,
+                0,
+                0,
+                0,
+                new CallsReading(0, 0, 0, 0),
+                new DiskReading(1, 0, 0, 0));
     }
 
     private static NodeReading leader() {
@@ -321,6 +330,11 @@ class NodeMetricsTest {
                 new ReplicaStatus(engine, 88, 80, 12, new HistoryStatus(40, 30, 29), underway);
         return new NodeReading(
                 replica,
+                new SwimStatus(
+                        new TreeMap<>(Map.of(N2, Verdict.ALIVE, N3, Verdict.DEAD)),
+                        List.of(N2),
+                        2,
+                        3),
                 5,
                 6,
                 7,

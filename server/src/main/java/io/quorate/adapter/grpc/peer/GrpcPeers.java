@@ -22,6 +22,7 @@ import io.quorate.wire.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,9 @@ public final class GrpcPeers implements Outbox {
     private final Moves moves;
     private Members members = Members.NONE;
     private boolean isOpen;
+
+    /** The other members, while this node is one. */
+    private List<NodeId> fellows = List.of();
 
     /**
      * Creates the peers without opening a connection.
@@ -129,6 +133,8 @@ public final class GrpcPeers implements Outbox {
     public void connect(Members now) {
         if (members.find(self.node()).isEmpty()) now.find(self.node()).ifPresent(this::found);
         members = now;
+        var others = new ArrayList<>(now.ids());
+        fellows = others.remove(self.node()) ? others : List.of();
         belonging.members(now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());
@@ -311,6 +317,16 @@ public final class GrpcPeers implements Outbox {
         belonging.tick(now);
         moves.record(now, members, this::isAt);
         links.values().forEach(PeerLink::flush);
+        directory.probes().follow(probed());
+    }
+
+    /** A member of an older release answers no probes, and must not look dead for that. */
+    private List<NodeId> probed() {
+        if (!belonging.takesPart()) return List.of();
+        if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return fellows;
+        return fellows.stream()
+                .filter(peer -> directory.clusterVersion(peer) >= ClusterVersion.WITH_PROBES)
+                .toList();
     }
 
     /** Closes the links for good. On the loop. */

@@ -11,6 +11,7 @@ public final class PeerDirectory {
 
     private final long clusterId;
     private final PeerListener listener;
+    private final ProbeLinks probes = new ProbeLinks();
     private final Map<NodeId, String> clientAddresses = new TreeMap<>();
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
@@ -32,6 +33,10 @@ public final class PeerDirectory {
 
     public long clusterId() {
         return clusterId;
+    }
+
+    public ProbeLinks probes() {
+        return probes;
     }
 
     PeerListener listener() {
@@ -62,6 +67,7 @@ public final class PeerDirectory {
 
     void connected(NodeId peer, boolean isConnected) {
         connected.put(peer, isConnected);
+        if (!isConnected) probes.closed(peer);
         listener.connected(peer, isConnected);
     }
 

@@ -1,8 +1,14 @@
 package io.quorate.adapter.grpc.peer;
 
+import com.google.protobuf.ByteString;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.core.NodeId;
@@ -17,6 +23,7 @@ import io.quorate.wire.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -101,9 +108,9 @@ final class PeerLink {
         if (isClosed) return;
         Line next = dial(places.next());
         next.channel().resetConnectBackoff();
-        var opening = new Stream(next.to());
+        var opening = new Stream(next);
         stream = Optional.of(opening);
-        PeerGrpc.newStub(next.channel()).exchange(opening);
+        ClientCalls.asyncBidiStreamingCall(opening.exchange, opening);
         places.patienceMillis()
                 .ifPresent(
                         patience ->
@@ -149,6 +156,23 @@ final class PeerLink {
     /** Where the peer has answered; empty while it does not. */
     Optional<Address> foundAt() {
         return stream.filter(open -> open.isWelcome).map(open -> open.to);
+    }
+
+    /** The socket at which the peer has answered; empty while it does not. */
+    Optional<InetSocketAddress> otherEnd() {
+        return stream.filter(open -> open.isWelcome)
+                .map(open -> open.exchange.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+                .filter(InetSocketAddress.class::isInstance)
+                .map(InetSocketAddress.class::cast);
+    }
+
+    /** Sends a message of the failure detector, ahead of the frames that wait. */
+    void sendProbe(ByteString message) {
+        if (!isUp() || waitingBytes > WAITING_BYTES_MAX) return;
+        waiting.addFirst(
+                new Frame(PeerFrame.newBuilder().setProbe(message).build(), message.size()));
+        waitingBytes += message.size();
+        drain();
     }
 
     /** Adds a message to the next frame. */
@@ -227,6 +251,7 @@ final class PeerLink {
     private final class Stream implements ClientResponseObserver<PeerFrame, PeerWelcome> {
 
         private final Address to;
+        private final ClientCall<PeerFrame, PeerWelcome> exchange;
         private ClientCallStreamObserver<PeerFrame> requests;
         private boolean saidHello;
         private boolean isWelcome;
@@ -234,8 +259,10 @@ final class PeerLink {
         private long pingedNanos;
         private boolean isPinging;
 
-        private Stream(Address to) {
-            this.to = to;
+        private Stream(Line line) {
+            this.to = line.to();
+            this.exchange =
+                    line.channel().newCall(PeerGrpc.getExchangeMethod(), CallOptions.DEFAULT);
         }
 
         private void endUnlessWelcome() {
@@ -284,6 +311,7 @@ final class PeerLink {
             directory.announced(peer, welcome.getClientAddress(), welcome.getIncarnation());
             directory.connected(peer, true);
             belonging.taken(System.nanoTime(), peer);
+            directory.probes().opened(peer, PeerLink.this);
             LOG.info("link to {} at {} is up: version={}", peer, to, welcome.getVersion());
             ping();
         }

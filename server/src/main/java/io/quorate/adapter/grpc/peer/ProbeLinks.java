@@ -1,0 +1,82 @@
+package io.quorate.adapter.grpc.peer;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.swim.Verdict;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the links do for the failure detector. They know which members understand probes, lend it
+ * the addresses that gRPC has resolved and the handshake has proved, and carry its messages where
+ * datagrams do not pass. Owned by the loop.
+ */
+public final class ProbeLinks {
+
+    /** The failure detector. */
+    public interface Prober {
+
+        /** These are the members to probe from now on. */
+        void probe(List<NodeId> peers);
+
+        /** The link to a node is open. */
+        void linked(NodeId peer);
+
+        /** A message has come on a link. */
+        void received(ByteBuffer message);
+
+        /** What it believes about a node. */
+        Verdict on(NodeId peer);
+    }
+
+    private final Map<NodeId, PeerLink> open = new TreeMap<>();
+    private Optional<Prober> prober = Optional.empty();
+    private List<NodeId> probed = List.of();
+
+    /** Connects the detector, before the loop starts. */
+    public void serve(Prober detector) {
+        prober = Optional.of(detector);
+    }
+
+    /** Takes the members that understand probes, which may or may not have changed. */
+    void follow(List<NodeId> peers) {
+        if (peers.equals(probed) || prober.isEmpty()) return;
+        probed = peers;
+        prober.get().probe(peers);
+        peers.stream().filter(open::containsKey).forEach(prober.get()::linked);
+    }
+
+    void opened(NodeId peer, PeerLink link) {
+        open.put(peer, link);
+        prober.ifPresent(detector -> detector.linked(peer));
+    }
+
+    void closed(NodeId peer) {
+        open.remove(peer);
+    }
+
+    void received(ByteString message) {
+        prober.ifPresent(detector -> detector.received(message.asReadOnlyByteBuffer()));
+    }
+
+    /** The other end of the link to a node, while it is open. */
+    public Optional<InetSocketAddress> addressOf(NodeId peer) {
+        return Optional.ofNullable(open.get(peer)).flatMap(PeerLink::otherEnd);
+    }
+
+    /** Sends a message on the link to a node, while it is open. */
+    public void send(NodeId peer, ByteBuffer message) {
+        if (open.containsKey(peer)) open.get(peer).sendProbe(ByteString.copyFrom(message));
+    }
+
+    /** What the detector believes about a node. */
+    public Verdict on(NodeId peer) {
+        return prober.map(detector -> detector.on(peer)).orElse(Verdict.UNKNOWN);
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
+import io.quorate.core.swim.SwimMessage.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Probes one member in each period (SWIM, 3.1). Halfway through, it turns to the link and to
+ * witnesses. At the end, it accuses a target that has answered nobody.
+ */
+final class Probing implements Timed {
+
+    private static final int WITNESSES_MAX = 3;
+
+    /**
+     * A probe without an answer so far.
+     *
+     * @param news of the target when it began; a later incarnation has not missed this probe
+     */
+    private record Open(Probe probe, Peer target, News news) {}
+
+    private final Pace pace;
+    private final Circle circle;
+    private final LocalHealth health;
+    private final Voice voice;
+    private final Judging judging;
+    private final List<NodeId> silentWitnesses = new ArrayList<>();
+    private Optional<Open> open = Optional.empty();
+    private OptionalLong halfwayNanos = OptionalLong.empty();
+    private OptionalLong endNanos = OptionalLong.empty();
+
+    Probing(Pace pace, Circle circle, LocalHealth health, Voice voice, Judging judging) {
+        this.pace = pace;
+        this.circle = circle;
+        this.health = health;
+        this.voice = voice;
+        this.judging = judging;
+    }
+
+    /** Begins a period. An open probe then counts for nothing. */
+    void begin(long nowNanos) {
+        close();
+        endNanos = OptionalLong.empty();
+        circle.next().ifPresent(target -> probe(nowNanos, target));
+    }
+
+    private void probe(long nowNanos, Peer target) {
+        open = Optional.of(new Open(voice.ping(target), target, target.news));
+        halfwayNanos = OptionalLong.of(nowNanos + health.patienceNanos() / 2);
+        endNanos = OptionalLong.of(nowNanos + health.patienceNanos());
+    }
+
+    void acknowledged(Probe probe) {
+        if (!isOpen(probe)) return;
+        health.improve();
+        close();
+    }
+
+    void witnessed(Probe probe, NodeId witness) {
+        if (isOpen(probe)) silentWitnesses.remove(witness);
+    }
+
+    private boolean isOpen(Probe probe) {
+        return open.isPresent() && open.get().probe().equals(probe);
+    }
+
+    private void close() {
+        open = Optional.empty();
+        halfwayNanos = OptionalLong.empty();
+        silentWitnesses.clear();
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        if (hasCome(halfwayNanos, nowNanos)) {
+            halfwayNanos = OptionalLong.empty();
+            open.ifPresent(this::tryOtherWays);
+        } else if (hasCome(endNanos, nowNanos)) {
+            open.ifPresent(missed -> accuse(nowNanos, missed));
+            begin(nowNanos);
+        }
+    }
+
+    private static boolean hasCome(OptionalLong nanos, long nowNanos) {
+        return nanos.isPresent() && nowNanos - nanos.getAsLong() >= 0;
+    }
+
+    private void tryOtherWays(Open late) {
+        Peer target = late.target();
+        target.way = Way.LINK;
+        voice.send(target.id, Kind.PING, late.probe());
+        silentWitnesses.addAll(circle.witnesses(target, WITNESSES_MAX));
+        for (NodeId witness : silentWitnesses) voice.send(witness, Kind.PING, late.probe());
+    }
+
+    private void accuse(long nowNanos, Open missed) {
+        Peer target = missed.target();
+        boolean isNew = nowNanos - target.addedNanos < pace.graceNanos();
+        if (isNew && target.verdict == Verdict.UNKNOWN) return;
+        if (!silentWitnesses.isEmpty()) health.worsen();
+        judging.hear(nowNanos, target, missed.news().accusedBy(missed.probe().prober()));
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        halfwayNanos.ifPresent(alarm::at);
+        endNanos.ifPresent(alarm::at);
+    }
+}

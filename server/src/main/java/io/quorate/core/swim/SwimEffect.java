@@ -1,0 +1,13 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.NodeId;
+
+/** What {@link Swim} asks for. */
+public sealed interface SwimEffect {
+
+    /** Send a message, or drop it if that way is closed. */
+    record Send(SwimMessage message, Way way) implements SwimEffect {}
+
+    /** The verdict on a member has changed. The first and the last one are unknown. */
+    record Judged(NodeId member, Verdict before, Verdict now) implements SwimEffect {}
+}

@@ -1,0 +1,21 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.NodeId;
+
+import java.util.List;
+
+/** What can happen to {@link Swim}. */
+public sealed interface SwimInput {
+
+    /** These are the other members from now on. */
+    record Peers(List<NodeId> peers) implements SwimInput {}
+
+    /** The link to a member has opened, so the member may have come back. */
+    record Linked(NodeId peer) implements SwimInput {}
+
+    /** A message has arrived. */
+    record Received(SwimMessage message, Way way) implements SwimInput {}
+
+    /** {@link Swim#wakeNanos} has come. An early tick does no harm. */
+    record Tick() implements SwimInput {}
+}

@@ -1,0 +1,35 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.NodeId;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What a member knows at a moment.
+ *
+ * @param verdicts on all others that it probes
+ * @param byDatagram those of them that answer its datagrams
+ * @param slowness from 0 to 8: by how many periods it stretches each probe, as it doubts itself
+ * @param refutations how often it has refuted an accusation
+ */
+public record SwimStatus(
+        SortedMap<NodeId, Verdict> verdicts,
+        List<NodeId> byDatagram,
+        int slowness,
+        long refutations) {
+
+    /** The verdict on any node. */
+    public Verdict on(NodeId member) {
+        return verdicts.getOrDefault(member, Verdict.UNKNOWN);
+    }
+
+    /** The members with this verdict. */
+    public SortedSet<NodeId> all(Verdict verdict) {
+        var all = new TreeSet<>(verdicts.keySet());
+        all.removeIf(member -> on(member) != verdict);
+        return all;
+    }
+}
