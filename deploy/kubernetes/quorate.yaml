@@ -16,7 +16,6 @@ spec:
   ports:
     - {name: clients, port: 7101, targetPort: clients}
     - {name: peers, port: 7201, targetPort: peers}
-    - {name: probes, port: 7201, targetPort: probes, protocol: UDP}
     - {name: http, port: 7301, targetPort: http}
 ---
 # Clients connect here, and reach any node that is ready.
@@ -91,9 +90,9 @@ spec:
           image: quorate:0.1.0
           ports:
             - {name: clients, containerPort: 7101}
+            # The members also probe each other over UDP on this port, so a NetworkPolicy should allow
+            # both. It needs no entry, and `kubectl apply` would confuse two entries of one number.
             - {name: peers, containerPort: 7201}
-            # Optional: where a NetworkPolicy drops UDP, the members probe each other over TCP.
-            - {name: probes, containerPort: 7201, protocol: UDP}
             - {name: http, containerPort: 7301}
           env:
             - name: KVD_ID

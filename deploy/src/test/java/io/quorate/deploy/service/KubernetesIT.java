@@ -122,7 +122,6 @@ class KubernetesIT {
                                         ContainerPort::getName, ContainerPort::getContainerPort));
         assertTrue(dockerfile.contains("KVD_CLIENT_LISTEN=0.0.0.0:" + ports.get("clients")));
         assertTrue(dockerfile.contains("KVD_PEER_LISTEN=0.0.0.0:" + ports.get("peers")));
-        assertTrue(dockerfile.contains(ports.get("probes") + "/udp"));
         assertTrue(dockerfile.contains("KVD_HTTP_LISTEN=0.0.0.0:" + ports.get("http")));
         for (Service service : manifests.all(Service.class)) {
             for (var port : service.getSpec().getPorts()) {
