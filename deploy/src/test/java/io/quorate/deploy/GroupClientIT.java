@@ -178,7 +178,11 @@ class GroupClientIT {
             assertEquals(last, locked(clients.getLast().keyspace("again")));
             admin.keyspaces().delete("again");
             for (var call : calls())
-                assertRefused(Reason.KEYSPACE_NOT_FOUND, () -> call.applyAsInt(once));
+                assertRefused(
+                        Reason.KEYSPACE_NOT_FOUND,
+                        () -> {
+                            var _ = call.applyAsInt(once);
+                        });
         } finally {
             clients.forEach(KvClient::close);
         }
@@ -254,8 +258,12 @@ class GroupClientIT {
                     "\"group\":2,\"keyspace\":\"orders\"",
                     command + (command.startsWith("top") ? " --count 1" : "") + " -o json");
         }
-        assertShows("\"group\":2}}$", "group transfer-leader orders -o json");
-        assertShows("^n[123] +leader ", "group describe orders");
+        var others = new ArrayList<>(List.of("n1", "n2", "n3"));
+        others.remove(cluster.awaitLeader().id());
+        others.remove(orders.put(KEY, VALUE).header().node());
+        String next = others.getFirst();
+        assertShows("^" + next + " leads", "group transfer-leader orders " + next);
+        assertShows("^" + next + " +leader ", "group describe orders");
         assertShows(" of 9999999 keys.* in group 2$", "keyspace alter orders --max-keys 9999999");
         assertShows("\"name\":\"orders\".*\"group\":2", "keyspace list -o json");
         assertShows(" of group 2: revision", "get --keyspace orders --explain key");

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Makes keyspaces with groups of their own. */
 public final class OwnGroup {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private OwnGroup() {}
