@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.command.DigestVerdict;
@@ -41,7 +40,7 @@ class DigestReplicaTest {
     private static final DigestLimits SCRUBBING =
             new DigestLimits(200 * MILLISECOND, 1 << 20, 300 * MILLISECOND);
 
-    private static Engine engine(NodeId self, Recovered recovered) {
+    static Engine engine(NodeId self, Recovered recovered) {
         var random = new SplittableRandom(self.hashCode());
         return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
     }
@@ -68,28 +67,29 @@ class DigestReplicaTest {
     private static ReplicaCluster cluster(int size, DigestLimits digests) {
         Limits limits = Limits.defaults().with(digests);
         var cluster = new ReplicaCluster(size, limits, DigestReplicaTest::engine);
+        cluster.raiseVersion();
         cluster.putSurely("first", "of all");
         return cluster;
     }
 
-    private static ReplicaMember follower(ReplicaCluster cluster) {
+    static ReplicaMember follower(ReplicaCluster cluster) {
         ReplicaMember leader = cluster.leader();
         return cluster.members().stream().filter(member -> member != leader).findFirst().get();
     }
 
     /** Of a state that lies in memory a test can change what a disk would. */
-    private static void rot(ReplicaMember member) {
+    static void rot(ReplicaMember member) {
         member.liveStore().rot(Family.LATEST, Bytes.utf8("~rot"), Bytes.utf8("nobody wrote this"));
     }
 
     /** After the restart the member goes on with a digest that is not its rows'. */
-    private static void goWrong(ReplicaMember member) {
+    static void goWrong(ReplicaMember member) {
         member.liveStore().rot(Family.META, Bytes.utf8("d"), new Digest(1, 2).encode());
         member.killProcess();
         member.start();
     }
 
-    private static DigestStatus compare(ReplicaCluster cluster, ReplicaMember member) {
+    static DigestStatus compare(ReplicaCluster cluster, ReplicaMember member) {
         List<DigestStatus> said = new ArrayList<>();
         member.post(new Arrival.AskDigests((status, _) -> said.add(status)));
         cluster.runUntil("a comparison", () -> !said.isEmpty());
@@ -194,19 +194,6 @@ class DigestReplicaTest {
     @Test
     void twoOfThreeThatRotGetTheStateThatTheirsShouldBe() {
         ReplicaCluster cluster = cluster(3, SCRUBBING);
-        for (ReplicaMember member : cluster.members()) {
-            member.post(new Arrival.Met(member.id(), 1, ClusterVersion.NEWEST));
-            for (ReplicaMember other : cluster.members()) {
-                member.post(new Arrival.Met(other.id(), 1, ClusterVersion.NEWEST));
-            }
-        }
-        cluster.runUntil(
-                "the version",
-                () ->
-                        cluster.members().stream()
-                                .allMatch(
-                                        member ->
-                                                member.clusterVersion() == ClusterVersion.NEWEST));
         cluster.disturb(
                 message ->
                         message instanceof SnapshotMessage

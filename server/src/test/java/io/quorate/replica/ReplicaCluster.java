@@ -2,6 +2,7 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
@@ -147,6 +148,21 @@ final class ReplicaCluster {
                 .filter(ReplicaMember::isUp)
                 .filter(member -> member.status().engine().role() == EngineStatus.Role.LEADER)
                 .findFirst();
+    }
+
+    /** All members meet, and agree on the newest version. */
+    void raiseVersion() {
+        for (ReplicaMember member : members) {
+            for (ReplicaMember other : members)
+                member.post(new Arrival.Met(other.id(), 1, ClusterVersion.NEWEST));
+        }
+        runUntil(
+                "the version",
+                () ->
+                        members.stream()
+                                .allMatch(
+                                        member ->
+                                                member.clusterVersion() == ClusterVersion.NEWEST));
     }
 
     /** Offers a write to a member and answers what becomes of it. */

@@ -62,6 +62,8 @@ final class ReplicaMember implements Durability, Observer {
     /** The replica that has had its first tick. */
     private Replica ticked;
 
+    private int ticks;
+    private int verdicts;
     private boolean isUp;
     private boolean isDiskStuck;
     private boolean isCondemned;
@@ -183,10 +185,21 @@ final class ReplicaMember implements Durability, Observer {
         if (!isUp) return;
         if (!isDiskStuck) sync();
         steps.run();
-        if (ticked != replica || nowNanos - replica.wakeNanos() >= 0)
+        if (ticked != replica || nowNanos - replica.wakeNanos() >= 0) {
             mailbox.add(new Arrival.Tick());
+            ticks++;
+        }
         ticked = replica;
-        replica.turn(nowNanos, mailbox);
+        if (!mailbox.isEmpty()) replica.turn(nowNanos, mailbox);
+    }
+
+    int ticks() {
+        return ticks;
+    }
+
+    /** How often it has reported a verdict on the members' states. */
+    int verdicts() {
+        return verdicts;
     }
 
     /** Everything that waits goes to the disk as one batch. */
@@ -320,7 +333,8 @@ final class ReplicaMember implements Durability, Observer {
                 isCondemned = false;
                 hasBeenReplaced = true;
             }
-            case DigestEvent.Compared _, DigestEvent.Scrubbed _ -> {}
+            case DigestEvent.Compared _ -> verdicts++;
+            case DigestEvent.Scrubbed _ -> {}
         }
     }
 

@@ -125,7 +125,10 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed) {
     }
 
     public Optional<Member> find(NodeId id) {
-        return members.stream().filter(member -> member.id().equals(id)).findFirst();
+        for (Member member : members) {
+            if (member.id().equals(id)) return Optional.of(member);
+        }
+        return Optional.empty();
     }
 
     public boolean isRemoved(NodeId id) {

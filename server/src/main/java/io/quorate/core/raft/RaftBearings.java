@@ -53,4 +53,9 @@ record RaftBearings(RaftState state) implements Bearings {
                 state.members(),
                 state.memberships.index());
     }
+
+    @Override
+    public boolean leads() {
+        return state.isLeader();
+    }
 }

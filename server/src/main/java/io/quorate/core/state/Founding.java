@@ -37,7 +37,7 @@ public final class Founding {
      * @return false if the store cannot take them now
      */
     public static boolean found(Store store, Home home, long epoch) {
-        if (store.get(Family.META, Digested.KEY).isPresent()) return true;
+        if (store.get(Family.META, ID_BASE_KEY).isPresent()) return true;
         StoreBatch batch = store.batch();
         var digest = new LiveDigest(store);
         digest.put(batch, KeyspaceRows.key(home.keyspace().id()), home.keyspace().encode());

@@ -272,6 +272,16 @@ final class Servers {
         return run(new Input.Tick());
     }
 
+    /** How long the server sleeps from now on, in milliseconds, rounded up. */
+    long sleepMillis() {
+        return Math.ceilDiv(engine.wakeNanos() - nowNanos, MILLISECOND);
+    }
+
+    /** It gets the tick that it has asked for. */
+    List<String> wakes() {
+        return ticks(sleepMillis());
+    }
+
     /** A turn of these inputs. */
     List<String> run(Input... inputs) {
         var effects = new ArrayList<Effect>();

@@ -1,0 +1,82 @@
+package io.quorate.core.raft;
+
+import static io.quorate.core.raft.Servers.append;
+import static io.quorate.core.raft.Servers.matched;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.engine.EngineStatus;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** When a server asks for a tick. Leaders here are elected at 601 ms, and beat every 50 ms. */
+final class WakeTest {
+
+    private static Servers idleLeader() {
+        Servers n1 = Servers.leader(1);
+        for (int peer = 2; peer <= 3; peer++) n1.receives(peer, matched(1, 1));
+        n1.applied(1);
+        return n1;
+    }
+
+    private static List<String> heartbeats(String rest) {
+        return List.of(
+                "send n2 AppendEntries term=1 " + rest, "send n3 AppendEntries term=1 " + rest);
+    }
+
+    @Test
+    void aFollowerSleepsUntilItCampaigns() {
+        Servers n1 = Servers.follower(1);
+        n1.receives(2, append(1, 0, 0, 0));
+        assertEquals(List.of(), n1.ticks(n1.sleepMillis() - 1));
+        n1.wakes();
+        assertEquals(EngineStatus.Role.CANDIDATE, n1.status().role());
+    }
+
+    @Test
+    void aLearnerWakesOnceToForgetItsLeader() {
+        Servers n3 = Servers.learner(1);
+        n3.receives(1, append(1, 0, 0, 0));
+        assertEquals(List.of("note term 1 has no leader"), n3.wakes());
+        assertEquals(Alarm.SLEEP_NANOS_MAX, n3.sleepMillis() * Servers.MILLISECOND);
+    }
+
+    @Test
+    void aLeaderWakesToTellOfACommitAndThenOnTheBeats() {
+        Servers n1 = idleLeader();
+        for (long millis : List.of(5L, 44L, 50L)) {
+            assertEquals(millis, n1.sleepMillis());
+            assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
+        }
+    }
+
+    @Test
+    void aLateTickDoesNotMoveTheBeats() {
+        Servers n1 = idleLeader();
+        n1.ticks(49 + 7);
+        assertEquals(43, n1.sleepMillis());
+        assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
+    }
+
+    @Test
+    void aLeaderWakesAtTheMomentAtWhichItsQuorumIsLost() {
+        Servers n1 = idleLeader();
+        long slept = 0;
+        for (; n1.status().leads(); n1.wakes()) slept += n1.sleepMillis();
+        assertEquals(300, slept);
+    }
+
+    @Test
+    void aReadThatFoundNoRoundFreeGetsOneAsSoonAsAnotherEnds() {
+        Servers n1 = idleLeader();
+        int rounds = RaftConfig.defaults().bounds().readRoundsMax();
+        for (int ticket = 0; ticket <= rounds; ticket++) n1.reads(ticket);
+        assertEquals(49, n1.sleepMillis());
+        n1.receives(2, RaftMessage.AppendEntriesReply.success(1, 1, rounds));
+        assertEquals(0, n1.sleepMillis());
+        assertEquals(heartbeats("prev=1/1 commit=1 round=9 heldByAll=1"), n1.wakes());
+    }
+}
