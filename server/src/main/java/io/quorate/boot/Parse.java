@@ -28,7 +28,9 @@ final class Parse {
     /** The most members. More would make a cluster slower, and no safer. */
     static final int MEMBERS_MAX = 9;
 
-    /** The loop ticks only every few milliseconds, so it could not keep a shorter interval. */
+    /**
+     * One pass of the loop may take a few milliseconds, so it could not keep a shorter interval.
+     */
     static final Duration HEARTBEAT_MIN = Duration.ofMillis(5);
 
     /** With a longer timeout, the cluster could be without a leader for minutes. */

@@ -1,6 +1,5 @@
 package io.quorate.simulation;
 
-import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
 import io.quorate.replica.snapshot.MemoryStates;
 
@@ -104,12 +103,7 @@ final class DiskFaults {
      */
     void damage() {
         SimulatedHost host = victim();
-        List<String> segments =
-                host.storage().disk().list().stream()
-                        .map(Disk.Name::name)
-                        .filter(name -> name.endsWith(".journal"))
-                        .sorted()
-                        .toList();
+        List<String> segments = host.storage().segments();
         if (segments.size() < 2 || !mayLose(host)) return;
         String name = segments.get(random.nextInt(segments.size() - 1));
         world.saw(Situation.DISK_DAMAGED);

@@ -24,6 +24,9 @@ final class Ending {
     /** For so long whoever is left may try to go on, where nobody has to. */
     private static final long AFTERLIFE_NANOS = 5_000_000_000L;
 
+    /** One run with groups of this many ends with a busy group beside quiet ones. */
+    private static final int RUNS_A_TURNOVER = 4;
+
     private final Groups groups;
     private final Cluster cluster;
     private final Healing healing;
@@ -93,6 +96,12 @@ final class Ending {
         patience.until("nodes that follow the directory", this::isDirectoryFollowed);
         each(this::demandMembers);
         each(group -> settling(group).demandRest());
+        if (world.swarm().hasGroups() && random.nextInt(RUNS_A_TURNOVER) == 0) {
+            cluster.shuffled(random).stream()
+                    .filter(host -> members().voters().contains(host.id()) && !host.isGone())
+                    .findFirst()
+                    .ifPresent(settling(groups.first())::demandTurnover);
+        }
     }
 
     /** As few as can decide, whatever becomes of a change of the membership that is under way. */

@@ -75,6 +75,7 @@ final class Run {
     /** The faults wait until the directory has a second group. */
     private void beginGroups() {
         new Founder(groups, cluster, healing).begin();
+        new Traveller(groups, cluster, healing).goOn();
         new Patience(groups.first(), cluster)
                 .until("a second group", () -> groups.all().size() > 1);
     }

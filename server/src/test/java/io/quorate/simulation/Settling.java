@@ -36,6 +36,11 @@ final class Settling {
 
     private static final long PROBE_TIMEOUT_NANOS = 2_000_000_000L;
 
+    /** Together far more than the segments and tails of any run. */
+    private static final int FILLING_WRITES_MAX = 2_000;
+
+    private static final int FILLING_BYTES = 3_000;
+
     private final SimulatedGroup group;
     private final Cluster cluster;
     private final World world;
@@ -54,7 +59,7 @@ final class Settling {
 
     /** Begins to write, and says whether a write was acknowledged. */
     BooleanSupplier probe() {
-        var prober = new Prober(group.guest(cluster));
+        var prober = new Prober(group.guest(cluster), 0);
         prober.next();
         return prober::isDone;
     }
@@ -73,6 +78,22 @@ final class Settling {
         patience.until("an end of all requests", this::areRequestsOver);
         Members members = group.memberships().committedMembers();
         requireWhole(host -> members.find(host.id()).isPresent());
+    }
+
+    /** Only this group writes, until a node has deleted all segments that its journal has now. */
+    void demandTurnover(SimulatedHost host) {
+        String newest = host.storage().segments().getLast();
+        SimulatedClient client = group.guest(cluster);
+        for (int i = 0; host.storage().segments().contains(newest); i++) {
+            InvariantViolation.require(
+                    i < FILLING_WRITES_MAX,
+                    "quiet or ended groups keep the journal of %s",
+                    host.id());
+            var prober = new Prober(client, FILLING_BYTES);
+            prober.next();
+            patience.until("a write", prober::isDone);
+        }
+        world.saw(Situation.QUIET_GROUPS_FREED_THE_JOURNAL);
     }
 
     /** The states of these nodes are right, as far as each has come. */
@@ -95,9 +116,11 @@ final class Settling {
     private final class Prober {
 
         private final Caller caller;
+        private final int bytes;
         private boolean isDone;
 
-        Prober(SimulatedClient client) {
+        Prober(SimulatedClient client, int bytes) {
+            this.bytes = bytes;
             caller =
                     new Caller(
                             client,
@@ -113,7 +136,7 @@ final class Settling {
 
         void next() {
             if (group.hasEnded()) return;
-            Bytes value = Values.of(answers.next(), 0);
+            Bytes value = Values.of(answers.next(), bytes);
             var wish = new Operation.Wish.Put(Bytes.utf8("probe"), value);
             caller.call(wish, Optional.empty(), PROBE_TIMEOUT_NANOS);
         }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
+import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
 
 import java.util.List;
@@ -33,6 +34,15 @@ final class SimulatedStorage {
     /** Where the journal is. */
     MemoryDisk disk() {
         return disk;
+    }
+
+    /** The names of the journal's segments, the oldest first. */
+    List<String> segments() {
+        return disk.list().stream()
+                .map(Disk.Name::name)
+                .filter(name -> name.endsWith(".journal"))
+                .sorted()
+                .toList();
     }
 
     /** Where a group's states are. */

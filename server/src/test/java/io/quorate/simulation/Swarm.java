@@ -135,6 +135,11 @@ record Swarm(
 
     private static final long MILLISECOND = 1_000_000;
 
+    /** About how many groups have clients at a time. They share the operations of the run. */
+    static int busy(int groups) {
+        return Math.ceilDiv(groups, 2);
+    }
+
     boolean hasGroups() {
         return groups > 1;
     }
@@ -142,7 +147,7 @@ record Swarm(
     /** What the seed draws. */
     static Swarm draw(SplittableRandom random, int groups) {
         long electionTimeout = Randomness.logarithmic(random, 50, 300) * MILLISECOND;
-        long heartbeat = electionTimeout / (3 + random.nextInt(6));
+        long heartbeat = electionTimeout / (3 + random.nextInt(groups > 1 ? 2 : 6));
         RaftConfig usual = RaftConfig.defaults().withTimes(electionTimeout, heartbeat);
         int size = groups > 1 ? Math.clamp(size(random), Caution.VOTERS_MIN, 5) : size(random);
         Clocks clocks = clocks(random);
@@ -150,10 +155,17 @@ record Swarm(
         Map<FaultKind, Long> faults = faults(random, clocks, losses);
         int clients = 2 + random.nextInt(groups > 1 ? 2 : 4);
         int sessions = 1 + random.nextInt(3);
-        long chaos = (2_500 + random.nextInt(5_000)) * MILLISECOND;
+        long chaos = (2_500 + random.nextInt(groups > 1 ? 2_000 : 5_000)) * MILLISECOND;
         int operations = 500 + random.nextInt(100);
         int keys = 1 + random.nextInt(12);
-        long think = chaos * groups * clients * sessions / operations * 3 / (3 + random.nextInt(4));
+        long think =
+                chaos
+                        * busy(groups)
+                        * clients
+                        * sessions
+                        / operations
+                        * 3
+                        / (3 + random.nextInt(4));
         return new Swarm(
                 size,
                 groups,

@@ -79,7 +79,8 @@ final class Workload implements Participant, Caller.Listener {
     /** Callers that have had their share are in no hurry: the faults go on without them too. */
     private long think() {
         boolean isEarly =
-                answers.begun() * world.swarm().groups() > 3 * world.swarm().operationsMin() / 2;
+                answers.begun() * Swarm.busy(world.swarm().groups())
+                        > 3 * world.swarm().operationsMin() / 2;
         long usual = world.swarm().thinkNanos();
         return Randomness.exponential(random, isEarly ? SLOW_NANOS : usual);
     }

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
+import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
@@ -26,6 +27,9 @@ public final class Steward {
     /** The least time between two looks at the groups. */
     private static final long LOOK_NANOS = 100_000_000;
 
+    /** How long group 1 may have no leader: far longer than an election takes. */
+    private static final long STRANDED_NANOS = 5_000_000_000L;
+
     /** Opens and closes residents. */
     public interface Host {
 
@@ -47,6 +51,7 @@ public final class Steward {
 
     private Directory directory;
     private long nextLookNanos = Long.MIN_VALUE;
+    private long strandedNanos = Long.MAX_VALUE;
 
     /**
      * @param stored the directory that the host has stored last
@@ -90,6 +95,7 @@ public final class Steward {
         }
         if (nowNanos < nextLookNanos || directory.homes().isEmpty()) return;
         nextLookNanos = nowNanos + LOOK_NANOS;
+        leaveIfStranded(nowNanos);
         Members cluster = first().state.members().orElse(Members.NONE);
         for (Home home : first().state.directory().homes()) {
             Ward ward = wards.get(home.group());
@@ -108,8 +114,20 @@ public final class Steward {
             first().propose(new Command.DeleteKeyspace(keyspace));
         }
         if (ward.isAtHand()) ward.follow(cluster);
-        // A removed node may never apply its removal, so another one has to go on.
-        boolean isRemoved = first().engine.bearings().role() == EngineStatus.Role.OUTSIDER;
-        if (isRemoved && ward.isAtHand()) ward.handOver(Optional.empty());
+    }
+
+    /**
+     * A removed node may never hear of its removal, and then its groups would never follow. So a
+     * node gives them up when it has lost touch with group 1.
+     */
+    private void leaveIfStranded(long nowNanos) {
+        Bearings cluster = first().engine.bearings();
+        if (cluster.leader().isPresent()) strandedNanos = Long.MAX_VALUE;
+        else strandedNanos = Math.min(strandedNanos, nowNanos + STRANDED_NANOS);
+        if (nowNanos < strandedNanos && cluster.role() != EngineStatus.Role.OUTSIDER) return;
+        strandedNanos = Long.MAX_VALUE;
+        for (Ward ward : wards.values()) {
+            if (ward.isAtHand()) ward.handOver(Optional.empty());
+        }
     }
 }

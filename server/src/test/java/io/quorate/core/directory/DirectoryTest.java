@@ -1,0 +1,60 @@
+package io.quorate.core.directory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Route;
+import io.quorate.core.command.Usage;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+final class DirectoryTest {
+
+    private static final GroupId SECOND = new GroupId(2);
+    private static final GroupId THIRD = new GroupId(3);
+
+    private static Directory with(Directory before, int keyspace) {
+        return before.with(
+                new Keyspace(
+                        keyspace,
+                        "k" + keyspace,
+                        1,
+                        Keyspace.Replication.CONSENSUS,
+                        KeyspaceLimits.NONE,
+                        new Usage(0, 0),
+                        Keyspace.Stage.LIVE),
+                new Route.InGroup(EngineKind.RAFT, Members.NONE));
+    }
+
+    @Test
+    void theNumberOfAnEndedGroupIsNotGivenAgain() {
+        Directory ended = with(Directory.EMPTY, 7).without(7);
+        assertEquals(THIRD, with(Directory.decode(ended.encode()), 8).homes().getFirst().group());
+    }
+
+    @Test
+    void onlyAGroupThatHasExistedHasEnded() {
+        Directory directory = with(with(Directory.EMPTY, 7), 8).without(7);
+        assertEquals(
+                List.of(SECOND),
+                IntStream.rangeClosed(1, 4)
+                        .mapToObj(GroupId::new)
+                        .filter(directory::hasEnded)
+                        .toList());
+    }
+
+    @Test
+    void eachChangeAndNothingElseMakesAnEdition() {
+        Directory made = with(Directory.EMPTY, 7);
+        assertEquals(
+                List.of(1L, 1L, 2L),
+                List.of(made.edition(), made.without(8).edition(), made.without(7).edition()));
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.replica.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Input;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.Founding;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Failure;
+import io.quorate.replica.Resident;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+
+/** The steward of n1, of three members. The test says where each engine stands. */
+final class StewardTest {
+
+    private static final NodeId N1 = new NodeId("n1");
+    private static final NodeId N2 = new NodeId("n2");
+    private static final NodeId N3 = new NodeId("n3");
+    private static final Members MEMBERS = Members.withoutAddresses(List.of(N1, N2, N3), List.of());
+
+    private final List<String> asked = new ArrayList<>();
+    private final List<Long> followed = new ArrayList<>();
+    private long now;
+    private final Residents residents = new Residents(100, () -> now, _ -> {});
+    private Steward steward = steward(Directory.EMPTY);
+    private final Group first = new Group(GroupId.FIRST, new MemoryStore());
+
+    /** Hands over at once, and applies what it is asked to write. */
+    private final class Group implements Engine, Resident {
+        private final GroupId id;
+        private final KeyValueMachine state;
+        private Optional<NodeId> leader = Optional.of(N1);
+
+        Group(GroupId id, MemoryStore store) {
+            this.id = id;
+            state = new KeyValueMachine(store);
+            residents.moveIn(id, this);
+            steward.careFor(id, this, state);
+        }
+
+        void apply(Bytes command) {
+            state.apply(List.of(Entry.command(1, state.applied().index() + 1, command)));
+        }
+
+        @Override
+        public void turn(long begun, Queue<Arrival> arrivals) {
+            for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
+                if (next instanceof Arrival.Write write) apply(write.command());
+                if (next instanceof Arrival.Transfer transfer) {
+                    asked.add(
+                            id.value()
+                                    + " to "
+                                    + transfer.to().map(NodeId::name).orElse("anybody"));
+                    leader = Optional.of(transfer.to().orElse(N2));
+                }
+                if (next instanceof Arrival.Request request)
+                    request.refuse(new Failure.OutcomeUnknown("not told"));
+            }
+        }
+
+        @Override
+        public EngineStatus status() {
+            var role = leads() ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
+            return new EngineStatus(
+                    role, 1, leader, 1, 1, new TreeMap<>(Map.of(N2, 1L, N3, 1L)), MEMBERS);
+        }
+
+        @Override
+        public Bearings bearings() {
+            return status();
+        }
+
+        @Override
+        public boolean leads() {
+            return leader.equals(Optional.of(N1));
+        }
+
+        @Override
+        public List<Effect> step(long nowNanos, Input input) {
+            throw new AssertionError(input);
+        }
+
+        @Override
+        public long wakeNanos() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public int requestsInFlight() {
+            return 0;
+        }
+
+        @Override
+        public void refuse(Arrival.Request request) {
+            throw new AssertionError(request);
+        }
+    }
+
+    private Steward steward(Directory stored) {
+        return new Steward(
+                N1, stored, residents, (directory, _) -> followed.add(directory.edition()));
+    }
+
+    private Group create(String name) {
+        var keyspace =
+                new Command.CreateKeyspace(
+                        name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        first.apply(
+                CommandCodec.encode(
+                        new Command.CreateHome(
+                                keyspace, new Route.InGroup(EngineKind.RAFT, MEMBERS))));
+        var store = new MemoryStore();
+        Founding.found(store, home(name), 0);
+        return new Group(home(name).group(), store);
+    }
+
+    private Home home(String name) {
+        return first.state.directory().named(name).orElseThrow();
+    }
+
+    private void run(int seconds) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            now += 100_000_000;
+            steward.look(now);
+            residents.pass();
+        }
+    }
+
+    @Test
+    void aDirectoryThatGroupOneReplaysIsNotFollowed() {
+        create("a");
+        steward = steward(first.state.directory().without(home("a").keyspace().id()));
+        steward.careFor(GroupId.FIRST, first, first.state);
+        run(1);
+        assertEquals(List.of(), followed);
+    }
+
+    @Test
+    void aGroupLeavesTheDirectoryWhenItsOwnLogHasDeletedItsKeyspace() {
+        Group group = create("a");
+        run(1);
+        assertEquals(List.of(1L), followed);
+        group.apply(CommandCodec.encode(new Command.DeleteKeyspace(home("a").keyspace().id())));
+        run(1);
+        assertEquals(List.of(1L, 2L), followed);
+    }
+
+    @Test
+    void leadersSpreadAndThenAnOperatorsChoiceStays() {
+        for (NodeId node : MEMBERS.ids()) residents.postAll(new Arrival.Met(node, 1, 1));
+        create("a");
+        create("b");
+        Group last = create("c");
+        run(1);
+        last.leader = Optional.of(N1);
+        run(1);
+        assertEquals(List.of("4 to n2", "3 to n3"), asked);
+    }
+
+    @Test
+    void aNodeThatHasLostTouchWithGroupOneGivesItsGroupsUp() {
+        create("a");
+        for (int elections = 0; elections < 2; elections++) {
+            first.leader = Optional.of(N2);
+            run(1);
+            first.leader = Optional.empty();
+            run(4);
+        }
+        assertEquals(List.of(), asked);
+        run(2);
+        assertEquals(List.of("2 to anybody"), asked);
+    }
+}
