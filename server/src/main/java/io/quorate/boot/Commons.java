@@ -6,10 +6,7 @@ import io.quorate.adapter.grpc.GrpcServers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
-import io.quorate.replica.Limits;
-import io.quorate.replica.digest.DigestLimits;
 import io.quorate.replica.node.Steward;
-import io.quorate.replica.snapshot.SnapshotLimits;
 
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -22,6 +19,7 @@ import java.util.function.Consumer;
  */
 record Commons(
         KvdConfig config,
+        Budgets budgets,
         EventLoop eventLoop,
         NodeLoop loop,
         Steward steward,
@@ -33,17 +31,4 @@ record Commons(
         Executor pool,
         NodeMetrics metrics,
         Happenings happenings,
-        Consumer<Throwable> fatal) {
-
-    /** The limits of each replica. */
-    Limits limits() {
-        KvdConfig.Storage storage = config.storage();
-        return Limits.defaults()
-                .with(
-                        storage.journalTailBytes(),
-                        SnapshotLimits.defaults()
-                                .withBytesPerSecond(storage.snapshotBytesPerSecond()))
-                .with(DigestLimits.defaults(storage.scrubBytesPerSecond()))
-                .keeping(storage.historyKeep());
-    }
-}
+        Consumer<Throwable> fatal) {}

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Divides the file descriptors of this process, so that the store always finds one, whatever
  * clients do.
  *
- * @param storeFiles files that RocksDB may keep open
+ * @param storeFiles files that the stores of all groups may keep open
  * @param httpConnections connections of probes, scrapes and consoles
  * @param clientConnections connections of clients
  */
@@ -20,7 +20,7 @@ record Descriptors(int storeFiles, int httpConnections, int clientConnections) {
      */
     private static final int OWN = 128;
 
-    private static final int STORE_FILES_MAX = 2_048;
+    private static final int STORE_FILES_MAX = 8_192;
     private static final int STORE_PART = 5;
     private static final int HTTP_CONNECTIONS_MAX = 256;
     private static final int HTTP_PART = 20;

@@ -54,6 +54,7 @@ record GroupStorage(
     /** Opens the data of another group, and founds its state if it has none. */
     static GroupStorage open(
             KvdConfig config,
+            Budgets budgets,
             StoreListener listener,
             Home home,
             Route.InGroup route,
@@ -61,12 +62,12 @@ record GroupStorage(
             Log log)
             throws IOException, JournalDamaged {
         Path path = Roster.states(config.node().dataDir(), home.group());
-        var stores = new RocksStores(path, Storage.storeLimits(config), listener);
+        var stores = new RocksStores(path, budgets.stores(), listener);
         StateShelf shelf = StateShelf.open(FileStates.open(path), stores);
         try {
             if (!Founding.found(shelf.live(), home, epoch))
                 throw new IOException("the store in " + path + " takes no writes");
-            var state = new KeyValueMachine(shelf.live(), 1 << 20);
+            var state = new KeyValueMachine(shelf.live(), budgets.shares().cache());
             Members members =
                     state.members().orElse(route.firstMembers(config.id(), config.firstMembers()));
             return new GroupStorage(

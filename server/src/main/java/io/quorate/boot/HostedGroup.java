@@ -21,6 +21,7 @@ import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Standing;
 import io.quorate.replica.StateWork;
 import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.node.Shares;
 import io.quorate.replica.snapshot.StateShelf;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
@@ -42,6 +43,7 @@ final class HostedGroup implements Hosted {
     private final GroupId id;
     private final StateShelf shelf;
     private final RocksStores stores;
+    private final Shares shares;
     private final Engine engine;
     private final StateThread states;
     private final Replica replica;
@@ -53,9 +55,10 @@ final class HostedGroup implements Hosted {
         this.id = id;
         this.shelf = storage.shelf();
         this.stores = storage.stores();
+        this.shares = node.budgets().shares().another();
         this.engine =
                 switch (kind) {
-                    case RAFT -> RaftParts.engine(node.config(), storage.recovered());
+                    case RAFT -> RaftParts.engine(node.config(), storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
@@ -64,7 +67,8 @@ final class HostedGroup implements Hosted {
                 new WatchHub(
                         state,
                         new WatchReads(node.pool(), mailbox, node.fatal()),
-                        WatchLimits.defaults());
+                        WatchLimits.defaults(),
+                        shares.watches());
         var observers =
                 new Observers(
                         new NodeEvents(id, node.metrics(), node.servers()::setServing),
@@ -80,7 +84,15 @@ final class HostedGroup implements Hosted {
                         work,
                         observers,
                         watches);
-        this.replica = new Replica(node.config().id(), id, engine, state, ports, node.limits());
+        this.replica =
+                new Replica(
+                        node.config().id(),
+                        id,
+                        engine,
+                        state,
+                        ports,
+                        node.budgets().limits(),
+                        shares.rates());
         this.status = new Glimpse<>(node.eventLoop(), replica::status);
         this.served =
                 new ServedGroup(
@@ -117,6 +129,7 @@ final class HostedGroup implements Hosted {
         node.entrance().release(served.watches());
         node.steward().forget(id);
         node.loop().residents().moveOut(id);
+        shares.log().giveBack();
         node.peers().of(id).connect(Members.NONE);
         node.figures().forget(id);
     }

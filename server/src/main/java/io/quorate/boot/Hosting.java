@@ -138,7 +138,13 @@ final class Hosting implements Steward.Host, Holdings {
                             home.group(),
                             route.engine(),
                             GroupStorage.open(
-                                    commons.config(), listener, home, route, stored.epoch(), log));
+                                    commons.config(),
+                                    commons.budgets(),
+                                    listener,
+                                    home,
+                                    route,
+                                    stored.epoch(),
+                                    log));
         };
     }
 

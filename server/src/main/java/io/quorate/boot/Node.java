@@ -148,7 +148,7 @@ public final class Node implements AutoCloseable {
                                 hosting,
                                 CallMemory.ofProcess(),
                                 pool,
-                                config.storage().snapshotBytesPerSecond(),
+                                storage.budgets().backups(),
                                 Measuring.calls(metrics)),
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
@@ -157,6 +157,7 @@ public final class Node implements AutoCloseable {
         this.commons =
                 new Commons(
                         config,
+                        storage.budgets(),
                         eventLoop,
                         loop,
                         steward,

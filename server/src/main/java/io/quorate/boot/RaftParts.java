@@ -3,6 +3,7 @@ package io.quorate.boot;
 import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftConfig.ReadLease;
@@ -16,10 +17,10 @@ final class RaftParts {
 
     private RaftParts() {}
 
-    static Engine engine(KvdConfig config, Recovered recovered) {
+    static Engine engine(KvdConfig config, Recovered recovered, LogMemory memory) {
         // If members drew the same timeouts, every election would split the votes.
         var random = new SplittableRandom(new SecureRandom().nextLong());
-        return new RaftEngine(raftConfig(config), config.id(), recovered, random);
+        return new RaftEngine(raftConfig(config), config.id(), recovered, random, memory);
     }
 
     static PeerCodec codec() {

@@ -34,6 +34,7 @@ record Storage(
         DataDirectory directory,
         Ties ties,
         Roster roster,
+        Budgets budgets,
         Journal journal,
         StateShelf shelf,
         RocksStores stores,
@@ -82,9 +83,10 @@ record Storage(
                         expected(known, directory.knownPeers(), roster));
         try {
             journal.enroll(roster.directory());
-            var stores = new RocksStores(directory.store(), storeLimits(config), listener);
+            Budgets budgets = Budgets.of(config);
+            var stores = new RocksStores(directory.store(), budgets.stores(), listener);
             StateShelf shelf = StateShelf.open(FileStates.open(directory.store()), stores);
-            var state = new KeyValueMachine(shelf.live());
+            var state = new KeyValueMachine(shelf.live(), budgets.shares().cache());
             try {
                 Members members = state.members().orElse(config.firstMembers());
                 Recovered recovered =
@@ -93,7 +95,7 @@ record Storage(
                 if (recovered.hole().isPresent()) journal.holes().forEach(LOG::error);
                 Ties ties = tie(known, directory, journal);
                 return new Storage(
-                        directory, ties, roster, journal, shelf, stores, state, recovered);
+                        directory, ties, roster, budgets, journal, shelf, stores, state, recovered);
             } catch (IOException | JournalDamaged refused) {
                 shelf.close();
                 throw refused;

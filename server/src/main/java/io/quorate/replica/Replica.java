@@ -60,6 +60,7 @@ public final class Replica implements Resident {
     private boolean isInstalling;
     private long nowNanos;
 
+    /** The only replica of its node. */
     public Replica(
             NodeId self,
             GroupId group,
@@ -67,6 +68,17 @@ public final class Replica implements Resident {
             KeyValueMachine state,
             ReplicaPorts ports,
             Limits limits) {
+        this(self, group, engine, state, ports, limits, Rates.of(limits));
+    }
+
+    public Replica(
+            NodeId self,
+            GroupId group,
+            Engine engine,
+            KeyValueMachine state,
+            ReplicaPorts ports,
+            Limits limits,
+            Rates rates) {
         this.engine = engine;
         this.bearings = engine.bearings();
         this.state = state;
@@ -78,12 +90,21 @@ public final class Replica implements Resident {
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
         this.applying = new Applying(state, limits);
-        this.snapshots = new Snapshotting(group, ports, limits, engine, this.new Snapshotted());
+        this.snapshots =
+                new Snapshotting(
+                        group, ports, limits, rates.snapshots(), engine, this.new Snapshotted());
         this.compaction =
                 new Compaction(group, ports.durability(), ports.flusher(), limits, snapshots);
         var judged = new Judged(group, ports, writes, snapshots, state, this::conceal);
         this.digests =
-                new Digests(self, bearings, state, ports.scrubbing(), limits.digests(), judged);
+                new Digests(
+                        self,
+                        bearings,
+                        state,
+                        ports.scrubbing(),
+                        limits.digests(),
+                        rates.scrubs(),
+                        judged);
         this.admission = new Admission(bearings, fitness, applying, digests);
         this.effects =
                 new Effects(

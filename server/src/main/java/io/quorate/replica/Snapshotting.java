@@ -7,6 +7,7 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Store;
+import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.CatchingUp;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.Receiving;
@@ -69,12 +70,18 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     /**
      * @param engine its status says how far the other members are
      */
-    Snapshotting(GroupId group, ReplicaPorts ports, Limits limits, Engine engine, Owner owner) {
+    Snapshotting(
+            GroupId group,
+            ReplicaPorts ports,
+            Limits limits,
+            ByteRate rate,
+            Engine engine,
+            Owner owner) {
         this.engine = engine;
         this.group = group;
         this.ports = ports;
         this.owner = owner;
-        this.sending = new Sending(ports.snapshots(), this, limits.snapshots());
+        this.sending = new Sending(ports.snapshots(), this, limits.snapshots(), rate);
         this.receiving = new Receiving(ports.snapshots(), this, limits.snapshots());
         this.catchingUp = new CatchingUp(limits.snapshots().keepNanos());
     }

@@ -10,7 +10,7 @@ class DescriptorSharesTest {
     void aShareIsKeptBackHoweverFewThereAre() {
         assertEquals(new Descriptors(60, 16, 96), Descriptors.of(300));
         assertEquals(new Descriptors(204, 51, 641), Descriptors.of(1_024));
-        assertEquals(new Descriptors(2_048, 256, 521_856), Descriptors.of(524_288));
+        assertEquals(new Descriptors(8_192, 256, 515_712), Descriptors.of(524_288));
     }
 
     @Test

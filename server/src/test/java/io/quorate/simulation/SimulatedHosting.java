@@ -1,19 +1,25 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.Share;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.state.Founding;
+import io.quorate.core.state.LatestCache;
+import io.quorate.replica.Rates;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.node.Residents;
+import io.quorate.replica.node.Shares;
 import io.quorate.replica.node.Steward;
 import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.watch.WatchShares;
 
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +42,7 @@ final class SimulatedHosting implements Steward.Host {
     private final World world;
     private final Steward steward;
     private final SortedMap<GroupId, SimulatedReplica> held = new TreeMap<>();
+    private final Shares shares;
     private Directory wanted;
 
     SimulatedHosting(SimulatedProcess process, Groups groups, Residents residents) {
@@ -44,8 +51,24 @@ final class SimulatedHosting implements Steward.Host {
         this.residents = residents;
         host = process.host();
         world = groups.first().world();
+        shares = shares(world.swarm());
         wanted = roster();
         steward = new Steward(host.id(), wanted, residents, this);
+    }
+
+    /** The node has about as much as one group may use, so that its groups compete. */
+    private static Shares shares(Swarm swarm) {
+        var bounds = swarm.raft().bounds();
+        var log =
+                new LogMemory(
+                        Share.of(bounds.unappliedBytesMax() + bounds.applyingBytesMax()),
+                        Share.of(bounds.cacheBytesMax()),
+                        Share.of(bounds.inflightBytesMax()));
+        return new Shares(
+                new LatestCache(swarm.cacheBytes()),
+                log,
+                WatchShares.of(swarm.watches()),
+                Rates.of(swarm.limits()));
     }
 
     private Directory roster() {
@@ -128,7 +151,7 @@ final class SimulatedHosting implements Steward.Host {
         steward.forget(group);
         residents.moveOut(group);
         process.journal().forget(group);
-        held.remove(group);
+        held.remove(group).shares().log().giveBack();
         host.damage().mended(group);
         world.saw(Situation.GROUP_MOVED_OUT);
     }
@@ -147,7 +170,7 @@ final class SimulatedHosting implements Steward.Host {
 
     private void hold(World its, StateShelf shelf, SimulatedReplica.Log log)
             throws IOException, JournalDamaged {
-        var replica = new SimulatedReplica(process, its, shelf, log);
+        var replica = new SimulatedReplica(process, its, shelf, log, shares.another());
         held.put(its.group(), replica);
         residents.moveIn(its.group(), replica);
         steward.careFor(its.group(), replica.engine(), replica.state());

@@ -25,6 +25,7 @@ import io.quorate.replica.Resident;
 import io.quorate.replica.StateWork;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.node.Shares;
 import io.quorate.replica.snapshot.SnapshotEvent;
 import io.quorate.replica.snapshot.StateShelf;
 import io.quorate.replica.watch.WatchHub;
@@ -50,6 +51,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
     private final Soundness soundness;
     private final SimulatedStates disk;
     private final StateShelf shelf;
+    private final Shares shares;
     private final StateWork states;
     private final KeyValueMachine state;
     private final Recovered recovered;
@@ -59,17 +61,19 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
     private final boolean isWitness;
     private boolean losesChanges;
 
-    SimulatedReplica(SimulatedProcess process, World world, StateShelf shelf, Log log)
+    SimulatedReplica(
+            SimulatedProcess process, World world, StateShelf shelf, Log log, Shares shares)
             throws IOException, JournalDamaged {
         this.process = process;
         this.world = world;
         this.shelf = shelf;
+        this.shares = shares;
         host = process.host();
         soundness = new Soundness(host, world);
         isWitness = !host.ties().isSecond();
         disk = host.storage().states(world.group());
         disk.opened(shelf);
-        state = new KeyValueMachine(shelf.live(), world.swarm().cacheBytes());
+        state = new KeyValueMachine(shelf.live(), shares.cache());
         recovered = log.after(state);
         if (isWitness) world.invariants().recovered(host.index(), recovered);
         states = new StateWork(shelf, new SimulatedShelf(process), this::post);
@@ -79,15 +83,31 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
                 ObservedEngine.of(
                         host,
                         world,
-                        new RaftEngine(Settings.of(host, world), host.id(), recovered, random));
+                        new RaftEngine(
+                                Settings.of(host, world),
+                                host.id(),
+                                recovered,
+                                random,
+                                shares.log()));
         var reads =
                 new SimulatedReads(process, this, () -> world.saw(Situation.WATCH_READ_THE_STORE));
-        watches = new WatchHub(state, reads, world.swarm().watches());
+        watches = new WatchHub(state, reads, world.swarm().watches(), shares.watches());
         var ports =
                 new ReplicaPorts(
                         this, this, this::flushStore, states, states, states, this, watches);
         replica =
-                new Replica(host.id(), world.group(), engine, state, ports, world.swarm().limits());
+                new Replica(
+                        host.id(),
+                        world.group(),
+                        engine,
+                        state,
+                        ports,
+                        world.swarm().limits(),
+                        shares.rates());
+    }
+
+    Shares shares() {
+        return shares;
     }
 
     Recovered recovered() {

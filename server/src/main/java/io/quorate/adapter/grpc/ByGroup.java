@@ -33,7 +33,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Passes each call to the services of the group that it names. On the loop. */
 final class ByGroup {
@@ -66,8 +65,7 @@ final class ByGroup {
 
     private final Serving serving;
 
-    /** Other threads count the views. */
-    private final Map<GroupId, Served> groups = new ConcurrentHashMap<>();
+    private final Map<GroupId, Served> groups = new HashMap<>();
 
     ByGroup(Serving serving) {
         this.serving = serving;
@@ -99,10 +97,6 @@ final class ByGroup {
 
     void stop() {
         groups.values().forEach(group -> group.calls().stop());
-    }
-
-    int views() {
-        return groups.values().stream().mapToInt(group -> group.calls().views()).sum();
     }
 
     /** All services of the API, for one listener. */

@@ -31,7 +31,6 @@ import java.util.function.Supplier;
 /** All services of one consensus group. */
 final class GroupServices implements GroupCalls {
 
-    private final ViewReads reads;
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
     private final Homes homes;
@@ -48,7 +47,9 @@ final class GroupServices implements GroupCalls {
         Supplier<Directory> routes =
                 group.id().isFirst() ? node.holdings()::directory : () -> Directory.EMPTY;
         var names = new KeyspaceNames(arrivals::post, failures, group::keyspace, routes);
-        reads = new ViewReads(names, headers, failures, node.pool(), answers);
+        var reads =
+                new ViewReads(
+                        names, headers, failures, node.pool(), answers, node.memory().reads());
         var past = new PastGets(reads);
         var ranges = new RangeReads(reads);
         var writes = new Writes(arrivals, failures, node.calls());
@@ -80,7 +81,7 @@ final class GroupServices implements GroupCalls {
                         headers,
                         failures,
                         group.snapshots(),
-                        node.snapshotBytesPerSecond(),
+                        node.backups().another(),
                         System::nanoTime);
         homes = new Homes(loop, group, node.holdings(), failures);
         handingOn =
@@ -116,11 +117,6 @@ final class GroupServices implements GroupCalls {
     @Override
     public List<ServerInterceptor> atClientPort() {
         return List.of(handingOn);
-    }
-
-    @Override
-    public int views() {
-        return reads.open();
     }
 
     @Override

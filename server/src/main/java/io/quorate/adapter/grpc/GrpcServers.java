@@ -213,7 +213,7 @@ public final class GrpcServers {
                 memory.calls().get(),
                 memory.requests().held(),
                 memory.answers().held(),
-                groups.views());
+                memory.reads().views().get());
     }
 
     /** The number of open connections of clients. */

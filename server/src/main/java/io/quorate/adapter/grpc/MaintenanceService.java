@@ -85,7 +85,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private boolean isServingLater;
 
     /**
-     * @param bytesPerSecond the rate for all clients together
+     * @param rate for all clients together
      * @param clock monotonic, in nanoseconds
      */
     MaintenanceService(
@@ -94,7 +94,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             Headers headers,
             Failures failures,
             SnapshotSource source,
-            long bytesPerSecond,
+            ByteRate rate,
             LongSupplier clock) {
         this.loop = loop;
         this.arrivals = arrivals;
@@ -102,7 +102,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         this.failures = failures;
         this.source = source;
         this.clock = clock;
-        this.rate = new ByteRate(bytesPerSecond, READ_BYTES_MAX);
+        this.rate = rate;
         rate.begin(clock.getAsLong());
     }
 

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.replica.snapshot.ByteRate;
 
 import java.util.concurrent.Executor;
 
@@ -11,7 +12,7 @@ import java.util.concurrent.Executor;
  * What the services of all groups share.
  *
  * @param pool reads ranges; must not be the loop
- * @param snapshotBytesPerSecond the rate for the clients that save snapshots of a group
+ * @param backups the rate for all clients that save snapshots
  * @param calls learns which calls clients make
  */
 public record Serving(
@@ -20,5 +21,5 @@ public record Serving(
         Holdings holdings,
         CallMemory memory,
         Executor pool,
-        long snapshotBytesPerSecond,
+        ByteRate backups,
         CallListener calls) {}

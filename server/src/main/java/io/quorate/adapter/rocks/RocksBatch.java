@@ -8,6 +8,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A batch in RocksDB's own format (db/write_batch.cc: {@code sequence, count, records}). So the
@@ -31,13 +33,21 @@ final class RocksBatch implements StoreBatch {
     /** A buffer that has grown beyond this is replaced. */
     private static final int BYTES_KEPT_MAX = 8 << 20;
 
+    private static final byte[] NO_BUFFER = new byte[0];
+
     private final int[] familyIds;
-    private byte[] buffer = new byte[BYTES_AT_FIRST];
+    private final AtomicReference<byte[]> spare;
+    private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
 
-    /** A batch for families with these ids, by {@link Family#ordinal}. */
-    RocksBatch(int[] familyIds) {
+    /**
+     * A batch for families with these ids, by {@link Family#ordinal}.
+     *
+     * @param spare where empty batches leave their buffer, so that idle groups keep none
+     */
+    RocksBatch(int[] familyIds, AtomicReference<byte[]> spare) {
+        this.spare = spare;
         this.familyIds = familyIds;
     }
 
@@ -74,7 +84,8 @@ final class RocksBatch implements StoreBatch {
 
     @Override
     public void clear() {
-        if (buffer.length > BYTES_KEPT_MAX) buffer = new byte[BYTES_AT_FIRST];
+        if (buffer.length > 0 && buffer.length <= BYTES_KEPT_MAX) spare.set(buffer);
+        buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
     }
@@ -93,6 +104,10 @@ final class RocksBatch implements StoreBatch {
     }
 
     private void makeRoom(long more) {
+        if (buffer.length == 0)
+            buffer =
+                    Objects.requireNonNullElseGet(
+                            spare.getAndSet(null), () -> new byte[BYTES_AT_FIRST]);
         long needed = at + more;
         if (needed <= buffer.length) return;
         if (needed > Integer.MAX_VALUE - 16) {

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 /**
- * The resources that a store may use, however many keys it holds.
+ * The resources that the stores of one {@link RocksBudget} may use, however many keys they hold.
  *
  * @param blockCacheBytes memory for blocks, indexes and filters
  * @param memtableBytes memory for data of all families that is not in files yet; flushes begin well

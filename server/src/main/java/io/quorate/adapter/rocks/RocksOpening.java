@@ -33,21 +33,21 @@ final class RocksOpening {
 
     private RocksOpening() {}
 
-    static RocksStore open(Path directory, RocksLimits limits, StoreListener listener)
+    static RocksStore open(Path directory, RocksBudget budget, StoreListener listener)
             throws CannotOpen {
         RocksDB.loadLibrary();
         boolean isNew = !exists(directory);
         if (!isNew) requireKnownFamilies(directory);
-        RocksStore store = open(directory, limits, listener, RocksDB::open);
+        RocksStore store = open(directory, budget, listener, RocksDB::open);
         store.ensureFormat();
         return store;
     }
 
     /** Opens an existing database for reads only, without writes, flushes and compactions. */
-    static RocksStore openToRead(Path directory, RocksLimits limits) throws CannotOpen {
+    static RocksStore openToRead(Path directory, RocksBudget budget) throws CannotOpen {
         RocksDB.loadLibrary();
         requireKnownFamilies(directory);
-        return open(directory, limits, StoreListener.NOBODY, RocksDB::openReadOnly);
+        return open(directory, budget, StoreListener.NOBODY, RocksDB::openReadOnly);
     }
 
     private interface Opening {
@@ -60,17 +60,18 @@ final class RocksOpening {
     }
 
     private static RocksStore open(
-            Path directory, RocksLimits limits, StoreListener listener, Opening opening)
+            Path directory, RocksBudget budget, StoreListener listener, Opening opening)
             throws CannotOpen {
-        RocksTuning tuning = new RocksTuning(limits);
+        RocksTuning tuning = new RocksTuning(budget);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(name(family), tuning.family(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
+        DBOptions options = tuning.database();
         RocksDB db;
         try {
-            db = opening.open(tuning.database(), directory.toString(), families, handles);
+            db = opening.open(options, directory.toString(), families, handles);
         } catch (RocksDBException failure) {
             tuning.close();
             throw cannot(directory, failure);
@@ -78,6 +79,7 @@ final class RocksOpening {
         RocksStore store =
                 new RocksStore(db, tuning, handles.toArray(new ColumnFamilyHandle[0]), listener);
         requireKnownFormat(directory, store);
+        budget.opened(store, directory, options.maxOpenFiles());
         return store;
     }
 

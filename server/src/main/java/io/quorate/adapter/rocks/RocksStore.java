@@ -12,6 +12,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -80,7 +81,7 @@ public final class RocksStore implements Store {
 
     /** Opens the store in a directory, which is created if it is missing. */
     public static RocksStore open(Path directory, RocksLimits limits) throws CannotOpen {
-        return RocksOpening.open(directory, limits, StoreListener.NOBODY);
+        return RocksOpening.open(directory, new RocksBudget(limits), StoreListener.NOBODY);
     }
 
     @Override
@@ -109,16 +110,18 @@ public final class RocksStore implements Store {
 
     @Override
     public StoreBatch batch() {
-        return new RocksBatch(familyIds);
+        return new RocksBatch(familyIds, tuning.budget().spareBuffer());
     }
 
     @Override
     public boolean write(StoreBatch batch) {
+        byte[] serialized = ((RocksBatch) batch).serialized();
         leases.take();
-        try (WriteBatch rows = new WriteBatch(((RocksBatch) batch).serialized())) {
+        try (WriteBatch rows = new WriteBatch(serialized)) {
             long begun = System.nanoTime();
             db.write(writeOptions, rows);
             listener.wrote(System.nanoTime() - begun);
+            tuning.budget().wrote(serialized.length);
             return true;
         } catch (RocksDBException failure) {
             if (wouldWait(failure)) return false;
@@ -231,6 +234,42 @@ public final class RocksStore implements Store {
         }
     }
 
+    /** The size of the memtables that take writes. */
+    long fillingBytes() {
+        return look((_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-active-mem-table"))
+                .orElse(0L);
+    }
+
+    /** Hands those memtables to RocksDB's threads. Returns whether that worked. */
+    boolean beginFlush() {
+        try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            return attempt(() -> db.flush(options, List.of(handles)));
+        }
+    }
+
+    /** Returns whether that worked. */
+    boolean limitOpenFiles(int max) {
+        return attempt(
+                () -> db.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(max).build()));
+    }
+
+    private interface Attempt {
+        void run() throws RocksDBException;
+    }
+
+    /** For work that may be left out. If the disk has failed, the next write or flush says so. */
+    private boolean attempt(Attempt work) {
+        if (!leases.tryTake()) return false;
+        try {
+            work.run();
+            return true;
+        } catch (RocksDBException refused) {
+            return false;
+        } finally {
+            leases.giveBack();
+        }
+    }
+
     boolean isClosed() {
         return look((_, _) -> true).isEmpty();
     }
@@ -277,6 +316,7 @@ public final class RocksStore implements Store {
     @Override
     public void close() {
         if (!leases.close()) return;
+        tuning.budget().closed(this);
         views.forEach(RocksView::release);
         for (ColumnFamilyHandle handle : handles) handle.close();
         db.close();

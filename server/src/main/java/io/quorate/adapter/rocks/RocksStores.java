@@ -15,20 +15,20 @@ public final class RocksStores implements Stores {
     private static final RocksLimits SMALL = new RocksLimits(1L << 20, 1L << 20, 1, 16);
 
     private final Path root;
-    private final RocksLimits limits;
+    private final RocksBudget budget;
     private final StoreListener listener;
     private final Queue<RocksStore> opened = new ConcurrentLinkedQueue<>();
 
     public RocksStores(Path root, RocksLimits limits) {
-        this(root, limits, StoreListener.NOBODY);
+        this(root, new RocksBudget(limits), StoreListener.NOBODY);
     }
 
     /**
      * @param listener learns how long writes and flushes take
      */
-    public RocksStores(Path root, RocksLimits limits, StoreListener listener) {
+    public RocksStores(Path root, RocksBudget budget, StoreListener listener) {
         this.root = root;
-        this.limits = limits;
+        this.budget = budget;
         this.listener = listener;
     }
 
@@ -47,7 +47,7 @@ public final class RocksStores implements Stores {
 
     @Override
     public Store open(String directory) throws CannotOpen {
-        RocksStore store = RocksOpening.open(root.resolve(directory), limits, listener);
+        RocksStore store = RocksOpening.open(root.resolve(directory), budget, listener);
         opened.removeIf(RocksStore::isClosed);
         opened.add(store);
         return store;
@@ -55,7 +55,8 @@ public final class RocksStores implements Stores {
 
     @Override
     public Store openToRead(String directory) throws CannotOpen {
-        return RocksOpening.openToRead(root.resolve(directory), SMALL);
+        return RocksOpening.openToRead(
+                root.resolve(directory), new RocksBudget(SMALL, Runnable::run));
     }
 
     @Override

@@ -4,16 +4,13 @@ import io.quorate.core.store.Family;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.RocksObject;
-import org.rocksdb.WriteBufferManager;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,19 +27,6 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The part of the cache that is reserved for indexes and filters. If a file is read at random,
-     * every read needs them, and they are about a hundred times the size of a block.
-     */
-    private static final double INDEX_PART = 0.5;
-
-    /**
-     * The cache has two to the power of this many parts, by hash. By default RocksDB would make so
-     * many that the filter of a large file fits into none, and every get would read it from the
-     * file.
-     */
-    private static final int CACHE_PARTS_LOG = 2;
-
-    /**
      * LATEST and CHANGES fill equally fast. Each has one memtable that fills, and up to two that
      * are being flushed.
      */
@@ -57,13 +41,28 @@ final class RocksTuning implements AutoCloseable {
     private static final int FILES_TO_STOP = 60;
     private static final long LEVEL_BASE_BYTES = 128 << 20;
 
+    /** A memtable grows in such steps. RocksDB's 1 MiB would cost a quiet group 4 MiB. */
+    private static final long MEMTABLE_STEP_BYTES = 32 << 10;
+
+    /** The manifest takes disk space in such steps. */
+    private static final long MANIFEST_STEP_BYTES = 256 << 10;
+
+    /** The limit on open files is rounded up for each part of their table, so it has only one. */
+    private static final int OPEN_FILE_PARTS_LOG = 0;
+
     private final List<RocksObject> owned = new ArrayList<>();
     private final RocksLimits limits;
-    private final Cache cache;
+    private final RocksBudget budget;
+    private final RocksMemory memory;
 
-    RocksTuning(RocksLimits limits) {
-        this.limits = limits;
-        this.cache = own(new LRUCache(limits.memoryBytesMax(), CACHE_PARTS_LOG, false, INDEX_PART));
+    RocksTuning(RocksBudget budget) {
+        this.budget = budget;
+        this.limits = budget.limits();
+        this.memory = budget.borrow();
+    }
+
+    RocksBudget budget() {
+        return budget;
     }
 
     /** Options of the whole database. */
@@ -75,9 +74,10 @@ final class RocksTuning implements AutoCloseable {
                 .setAvoidFlushDuringShutdown(true)
                 .setParanoidChecks(true)
                 .setMaxBackgroundJobs(limits.backgroundJobs())
-                .setMaxOpenFiles(limits.openFilesMax())
+                .setMaxOpenFiles(budget.filesLeft())
+                .setTableCacheNumshardbits(OPEN_FILE_PARTS_LOG)
                 .setMaxFileOpeningThreads(1)
-                .setWriteBufferManager(own(new WriteBufferManager(limits.memtableBytes(), cache)))
+                .setWriteBufferManager(memory.memtables())
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setBytesPerSync(1 << 20)
@@ -86,6 +86,7 @@ final class RocksTuning implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(4)
                 .setMaxLogFileSize(4 << 20)
+                .setManifestPreallocationSize(MANIFEST_STEP_BYTES)
                 .setMaxManifestFileSize(16 << 20);
         return options;
     }
@@ -94,6 +95,7 @@ final class RocksTuning implements AutoCloseable {
     ColumnFamilyOptions family(Family family) {
         ColumnFamilyOptions options = own(new ColumnFamilyOptions());
         options.setWriteBufferSize(limits.memtableBytes() / MEMTABLES_AT_ONCE)
+                .setArenaBlockSize(MEMTABLE_STEP_BYTES)
                 .setMaxWriteBufferNumber(MEMTABLES_OF_A_FAMILY_MAX)
                 .setLevel0FileNumCompactionTrigger(FILES_TO_COMPACT)
                 .setLevel0SlowdownWritesTrigger(FILES_TO_SLOW_DOWN)
@@ -123,7 +125,7 @@ final class RocksTuning implements AutoCloseable {
     private BlockBasedTableConfig table(Family family) {
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig()
-                        .setBlockCache(cache)
+                        .setBlockCache(memory.cache())
                         .setBlockSize(BLOCK_BYTES)
                         .setFormatVersion(FORMAT_VERSION)
                         .setCacheIndexAndFilterBlocks(true)
@@ -144,5 +146,6 @@ final class RocksTuning implements AutoCloseable {
     @Override
     public void close() {
         for (RocksObject object : owned.reversed()) object.close();
+        budget.giveBack();
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.core.raft;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.Share;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Membership.Purpose;
@@ -20,6 +21,9 @@ final class Commitment {
      */
     static final int APPLY_BYTES_MAX = 4 << 20;
 
+    /** Only a new member asks for entries that all hold, so an idle group keeps few of them. */
+    private static final int HELD_BY_ALL_BYTES_MAX = 32 << 10;
+
     private final RaftState state;
     private long applyingIndex;
     private long applyingBytes;
@@ -32,6 +36,9 @@ final class Commitment {
      * reads none.
      */
     private long fetchTicket;
+
+    /** The memory for the piece that is read or applied, which is not in the log. */
+    private int fetchedBytes;
 
     Commitment(RaftState state) {
         this.state = state;
@@ -108,7 +115,11 @@ final class Commitment {
 
     /** Whether too many entries wait in the state machine. */
     boolean isApplyBehind() {
-        return applyingBytes > state.config.bounds().applyingBytesMax();
+        return applyingBytes > withinShare(state.config.bounds().applyingBytesMax());
+    }
+
+    private long withinShare(long bytes) {
+        return Math.min(bytes, state.memory.unapplied().room());
     }
 
     /** The state machine has applied everything up to this index. */
@@ -120,6 +131,7 @@ final class Commitment {
                 state.log.appliedIndex(),
                 applyingIndex);
         applyingBytes -= state.log.applied(index);
+        state.log.trim(state.config.bounds().cacheBytesMax(), index);
     }
 
     /** The state machine was replaced by one that has applied everything up to this index. */
@@ -147,12 +159,24 @@ final class Commitment {
             applyingIndex = to;
             applyingBytes += slice.bytes();
         }
-        if (isStateGivenUp) state.log.unload();
+        if (isStateGivenUp) state.log.unload(withinShare(state.config.bounds().cacheBytesMax()));
+        shareMemory();
         // The last of them is kept, because a leader that continues after it needs its term.
         if (heldByAll - 1 > releasedIndex) {
             releasedIndex = heldByAll - 1;
             state.outbox.add(new Effect.Released(releasedIndex));
         }
+    }
+
+    /** Gives back the memory that other groups need, and tells them what is left. */
+    private void shareMemory() {
+        if (mayFetch()) fetchedBytes = 0;
+        Share cached = state.memory.cached();
+        state.log.trim(HELD_BY_ALL_BYTES_MAX, heldByAll);
+        cached.hold(state.log.appliedBytes());
+        state.log.trim(cached.mayKeep(), Long.MAX_VALUE);
+        cached.hold(state.log.appliedBytes());
+        state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
     /** The next piece is read from the journal as soon as the last one is applied. */
@@ -170,8 +194,8 @@ final class Commitment {
         if (!mayFetch()) return;
         fetchTicket = state.outbox.nextFetch();
         long to = Math.min(end, state.log.firstIndex() - 1);
-        state.outbox.add(
-                new Effect.FetchEntries(fetchTicket, applyingIndex + 1, to, APPLY_BYTES_MAX));
+        fetchedBytes = (int) withinShare(APPLY_BYTES_MAX);
+        state.outbox.add(new Effect.FetchEntries(fetchTicket, applyingIndex + 1, to, fetchedBytes));
     }
 
     /**

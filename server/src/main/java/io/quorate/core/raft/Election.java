@@ -5,10 +5,16 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.raft.RaftMessage.AppendEntries;
+import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
 import io.quorate.core.raft.RaftMessage.PreVoteReply;
+import io.quorate.core.raft.RaftMessage.ReadIndex;
+import io.quorate.core.raft.RaftMessage.ReadIndexReply;
+import io.quorate.core.raft.RaftMessage.Removed;
 import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.RequestVoteReply;
+import io.quorate.core.raft.RaftMessage.TimeoutNow;
 
 import java.util.List;
 import java.util.Optional;
@@ -322,5 +328,24 @@ final class Election {
         if (state.role() != Role.CANDIDATE || !state.isPromiseDurable()) return false;
         votes.add(state.self);
         return isElected();
+    }
+
+    /**
+     * Whether a later term in a message counts. A pre-vote and its grant name a term that no server
+     * has entered yet, and a request for votes against a live leader is ignored (thesis 4.2.3).
+     */
+    boolean bringsItsTerm(RaftMessage message) {
+        return switch (message) {
+            case PreVote preVote -> false;
+            case PreVoteReply reply -> !reply.voteGranted();
+            case RequestVote request -> isHeard(request);
+            case RequestVoteReply reply -> true;
+            case AppendEntries append -> true;
+            case AppendEntriesReply reply -> true;
+            case ReadIndex read -> true;
+            case ReadIndexReply reply -> true;
+            case TimeoutNow request -> true;
+            case Removed told -> false;
+        };
     }
 }

@@ -28,6 +28,10 @@ final class Inflight {
         return count == 0 || (count < sizes.length && bytes < bytesMax);
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     int count() {
         return count;
     }

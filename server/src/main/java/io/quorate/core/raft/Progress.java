@@ -50,6 +50,7 @@ final class Progress {
     private LogId fetchedLast = LogId.NONE;
 
     private long fetchTicket = NO_TICKET;
+    private int fetchBytes;
     private long fetchNotBeforeNanos;
 
     Progress(NodeId peer, RaftConfig config, long nextIndex, long nowNanos) {
@@ -228,7 +229,13 @@ final class Progress {
         return fetchTicket == ticket;
     }
 
-    void fetching(long ticket) {
+    /** The bytes on their way to the follower, with those that are being read for it. */
+    long underwayBytes() {
+        return inflight.bytes() + (fetchTicket == NO_TICKET ? 0 : fetchBytes);
+    }
+
+    void fetching(long ticket, int bytesMax) {
+        fetchBytes = bytesMax;
         fetchTicket = ticket;
     }
 

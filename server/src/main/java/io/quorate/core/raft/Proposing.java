@@ -66,6 +66,7 @@ final class Proposing {
         long unappliedEntries = state.log.lastIndex() - state.log.appliedIndex();
         return bytes <= state.config.bounds().entryBytesMax()
                 && state.log.unappliedBytes() + bytes <= state.config.bounds().unappliedBytesMax()
+                && state.log.unappliedBytes() + bytes <= state.memory.unapplied().room()
                 && unappliedEntries < state.config.bounds().unappliedEntriesMax();
     }
 

@@ -11,6 +11,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Recovered;
@@ -58,13 +59,23 @@ public final class RaftEngine implements Engine {
     private final Proposing proposing;
     private boolean isStarted;
 
+    /** The only engine of its node. */
+    public RaftEngine(RaftConfig config, NodeId self, Recovered recovered, RandomGenerator random) {
+        this(config, self, recovered, random, LogMemory.defaults());
+    }
+
     /**
      * @param self the server's own id; a server that is no member waits to be added
      * @param recovered what is on its disk, and the members at its base
      * @param random decides only the election timeouts; seeded by the caller
      */
-    public RaftEngine(RaftConfig config, NodeId self, Recovered recovered, RandomGenerator random) {
-        state = new RaftState(config, self, recovered);
+    public RaftEngine(
+            RaftConfig config,
+            NodeId self,
+            Recovered recovered,
+            RandomGenerator random,
+            LogMemory memory) {
+        state = new RaftState(config, self, recovered, memory);
         bearings = new RaftBearings(state);
         election = new Election(state, random);
         commitment = new Commitment(state);
@@ -268,24 +279,10 @@ public final class RaftEngine implements Engine {
 
     /**
      * "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
-     * follower" (Figure 2, all servers). There are exceptions: a pre-vote and its grant name a term
-     * that no server has entered yet, and a request for votes against a live leader is ignored
-     * (thesis 4.2.3).
+     * follower" (Figure 2, all servers).
      */
     private void keepTermRule(NodeId from, RaftMessage message) {
-        boolean counts =
-                switch (message) {
-                    case PreVote preVote -> false;
-                    case PreVoteReply reply -> !reply.voteGranted();
-                    case RequestVote request -> election.isHeard(request);
-                    case RequestVoteReply reply -> true;
-                    case AppendEntries append -> true;
-                    case AppendEntriesReply reply -> true;
-                    case ReadIndex read -> true;
-                    case ReadIndexReply reply -> true;
-                    case TimeoutNow request -> true;
-                    case Removed told -> false;
-                };
+        boolean counts = election.bringsItsTerm(message);
         if (counts && message.term() > state.currentTerm()) followInto(message.term(), from.name());
     }
 

@@ -29,7 +29,6 @@ final class RaftLog {
 
     private static final int CAPACITY_MIN = 1024;
 
-    private final long cacheBytesMax;
     private Entry[] ring = new Entry[CAPACITY_MIN];
     private LogId base;
     private LogId last;
@@ -54,8 +53,7 @@ final class RaftLog {
     private final ArrayDeque<Handed> handed = new ArrayDeque<>();
     private Slice lastSlice;
 
-    RaftLog(Recovered recovered, long cacheBytesMax) {
-        this.cacheBytesMax = cacheBytesMax;
+    RaftLog(Recovered recovered) {
         base = recovered.base();
         unloaded = new Unloaded(base);
         appliedIndex = base.index();
@@ -241,6 +239,7 @@ final class RaftLog {
         cachedBytes -= first.bytes();
         base = first.id();
         ring[slot] = null;
+        lastSlice = null;
     }
 
     /** The bytes in memory of the entries from one index to another, both included. */
@@ -251,11 +250,11 @@ final class RaftLog {
     }
 
     /**
-     * Removes durable entries from memory, because nothing can be applied for now. As many stay as
-     * may be kept for followers.
+     * Removes durable entries from memory, because nothing can be applied for now. At most so many
+     * bytes stay.
      */
-    void unload() {
-        while (cachedBytes > cacheBytesMax && base.index() < durableIndex) {
+    void unload(long bytesMax) {
+        while (cachedBytes > bytesMax && base.index() < durableIndex) {
             if (unloaded.isEmpty()) unloaded.beginBehind(base);
             dropFirst();
             if (base.index() > appliedIndex) unloaded.add(base);
@@ -292,8 +291,7 @@ final class RaftLog {
     }
 
     /**
-     * The state machine has applied everything up to this index. Older entries may leave the
-     * memory.
+     * The state machine has applied everything up to this index.
      *
      * @return the bytes in memory of the newly applied entries
      */
@@ -302,10 +300,20 @@ final class RaftLog {
         if (!unloaded.isEmpty()) unloaded.beginBehind(idAt(index));
         unappliedBytes -= bytes;
         appliedIndex = index;
-        while (cachedBytes - unappliedBytes > cacheBytesMax && base.index() < appliedIndex) {
-            dropFirst();
-        }
         return bytes;
+    }
+
+    /** The bytes of the applied entries that are in memory. */
+    long appliedBytes() {
+        return cachedBytes - unappliedBytes;
+    }
+
+    /**
+     * Removes applied entries up to an index from memory, while there are too many bytes of them.
+     */
+    void trim(long bytesMax, long upTo) {
+        while (appliedBytes() > bytesMax && base.index() < Math.min(upTo, appliedIndex))
+            dropFirst();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.Promise;
@@ -24,6 +25,7 @@ import java.util.Optional;
 final class RaftState {
 
     final RaftConfig config;
+    final LogMemory memory;
     final NodeId self;
     final RaftLog log;
     final Memberships memberships;
@@ -48,10 +50,11 @@ final class RaftState {
 
     private long commitIndex;
 
-    RaftState(RaftConfig config, NodeId self, Recovered recovered) {
+    RaftState(RaftConfig config, NodeId self, Recovered recovered, LogMemory memory) {
         this.config = config;
+        this.memory = memory;
         this.self = self;
-        log = new RaftLog(recovered, config.bounds().cacheBytesMax());
+        log = new RaftLog(recovered);
         mending = new Mending(log, recovered.hole());
         memberships = new Memberships(recovered.base().index(), recovered.members());
         recovered.skipped().memberships().forEach(memberships::append);

@@ -68,6 +68,7 @@ final class Replication {
     void end() {
         followers.clear();
         farewells.clear();
+        state.memory.inflight().hold(0);
     }
 
     /** The progress of a member. */
@@ -183,7 +184,12 @@ final class Replication {
 
     /** Sends each follower the entries that it lacks, as far as its window allows. */
     void turnEnds(long round, long heldByAll) {
-        for (Progress follower : followers.values()) turnEnds(follower, round, heldByAll);
+        long underwayBytes = 0;
+        for (Progress follower : followers.values()) {
+            turnEnds(follower, round, heldByAll);
+            underwayBytes = Math.max(underwayBytes, follower.underwayBytes());
+        }
+        state.memory.inflight().hold(underwayBytes);
         if (farewells.isEmpty()) return;
         for (Progress leaver : farewells.ongoing()) turnEnds(leaver, round, heldByAll);
     }
@@ -218,19 +224,24 @@ final class Replication {
         if (!isHeardFrom(follower)) return false;
         boolean isSent = false;
         while (follower.mayBeSentEntries() && follower.nextIndex() <= state.log.lastIndex()) {
+            if (follower.underwayBytes() > state.memory.inflight().room()) break;
             long next = follower.nextIndex();
             Optional<LogId> prev = knownPrev(follower);
             if (!state.log.holds(next) || prev.isEmpty()) {
                 fetch(follower, prev.isPresent() ? next : next - 1);
                 break;
             }
-            RaftLog.Slice slice =
-                    state.log.sliceWithin(next, state.config.bounds().appendBytesMax());
+            RaftLog.Slice slice = state.log.sliceWithin(next, appendBytesMax());
             send(follower, prev.get(), slice.entries(), round, heldByAll);
             follower.sentEntries(state.nowNanos(), slice.to(), slice.bytes());
             isSent = true;
         }
         return isSent;
+    }
+
+    private int appendBytesMax() {
+        return (int)
+                Math.min(state.config.bounds().appendBytesMax(), state.memory.inflight().room());
     }
 
     /** The entry before the next one, if its term is in memory or came with the last fetch. */
@@ -271,9 +282,8 @@ final class Replication {
         if (!follower.mayFetch(state.nowNanos())) return;
         long to = Math.max(from, state.log.firstIndex() - 1);
         long ticket = state.outbox.nextFetch();
-        follower.fetching(ticket);
-        state.outbox.add(
-                new Effect.FetchEntries(ticket, from, to, state.config.bounds().appendBytesMax()));
+        follower.fetching(ticket, appendBytesMax());
+        state.outbox.add(new Effect.FetchEntries(ticket, from, to, appendBytesMax()));
     }
 
     /** Sends the entries that the journal has read for a follower. */

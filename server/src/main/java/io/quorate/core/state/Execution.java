@@ -74,6 +74,11 @@ final class Execution {
         return outcome;
     }
 
+    /** Drops the rows of the last entry, which an idle group would keep in memory. */
+    void batchEnds() {
+        draft.begin();
+    }
+
     /** Executes a change if the keyspaces have room for it. */
     private Outcome operate(Command.Change change) {
         Outcome outcome = step(change);

@@ -20,7 +20,8 @@ public final class KeptEvents {
         clear();
     }
 
-    void clear() {
+    /** Drops the changes of the last batch. */
+    public void clear() {
         events.clear();
     }
 

@@ -36,15 +36,12 @@ import java.util.OptionalLong;
  */
 public final class KeyValueMachine {
 
-    /** The default limit on the cache of latest versions, in bytes. */
-    public static final int CACHE_BYTES_DEFAULT = 48 << 20;
-
     private static final Outcome NOTHING = new Outcome.Nothing();
 
     private Store store;
     private LatestCache cache;
     private StoreBatch batch;
-    private final int cacheBytes;
+
     private final EmptyStretches empty = new EmptyStretches(Family.LATEST);
     private final KeptEvents events = new KeptEvents();
     private LogId applied;
@@ -69,19 +66,24 @@ public final class KeyValueMachine {
 
     /** Creates a machine that continues from the store's state. */
     public KeyValueMachine(Store store) {
-        this(store, CACHE_BYTES_DEFAULT);
+        this(store, LatestCache.BYTES_DEFAULT);
     }
 
     /** The same, with a limit on the cache of latest versions, in bytes. */
     public KeyValueMachine(Store store, int cacheBytes) {
-        this.cacheBytes = cacheBytes;
+        this(store, new LatestCache(cacheBytes));
+    }
+
+    /** The same, with a cache in the memory of another. */
+    public KeyValueMachine(Store store, LatestCache shared) {
+        this.cache = shared;
         moveTo(store);
     }
 
     /** Continues from another store, which a snapshot brought, and clears the cache. */
     public void moveTo(Store another) {
         this.store = another;
-        this.cache = new LatestCache(cacheBytes);
+        this.cache = cache.another();
         this.batch = another.batch();
         empty.clear();
         Rows.Applied found =
@@ -247,7 +249,6 @@ public final class KeyValueMachine {
      */
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
-        batch.clear();
         events.clear();
         tables.forEach(StateTable::begin);
         List<Outcome> outcomes = new ArrayList<>(entries.size());
@@ -266,7 +267,8 @@ public final class KeyValueMachine {
         for (StateTable table : tables) table.write(batch);
         batch.put(
                 Family.META, Rows.APPLIED_KEY, new Rows.Applied(last, pending.revision()).encode());
-        if (!store.write(batch)) {
+        execution.batchEnds();
+        if (!store.writeAndClear(batch)) {
             events.clear();
             tables.forEach(StateTable::begin);
             return Optional.empty();
@@ -363,9 +365,8 @@ public final class KeyValueMachine {
      * @return false if the store cannot take that now; nothing has then changed
      */
     public boolean forget(Forgotten rows) {
-        batch.clear();
         rows.remove(batch);
-        return store.write(batch);
+        return store.writeAndClear(batch);
     }
 
     /** The changes of the last {@link #apply}, if somebody has asked to keep them. */

@@ -93,6 +93,7 @@ final class Pending implements StateTable {
         updateCache();
         fillStretches();
         committedRevision = revision;
+        rows.clear();
     }
 
     private void fillStretches() {

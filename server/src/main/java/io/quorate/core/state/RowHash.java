@@ -25,6 +25,9 @@ final class RowHash {
     private static final int BLOCK_BYTES = 2 * Long.BYTES;
     private static final int USUAL_BYTES = 1 << 10;
 
+    /** A larger buffer is not kept, because each group has its own. */
+    private static final int KEPT_BYTES_MAX = 128 << 10;
+
     private byte[] scratch = new byte[USUAL_BYTES];
 
     /**
@@ -33,12 +36,14 @@ final class RowHash {
      */
     Digest of(Family family, Bytes key, Bytes first, Bytes second) {
         int length = Integer.BYTES + key.size() + first.size() + second.size();
-        if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + length / 2];
+        if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + USUAL_BYTES];
         BigEndian.putInt(scratch, 0, key.size());
         copy(key, Integer.BYTES);
         copy(first, Integer.BYTES + key.size());
         copy(second, length - second.size());
-        return murmur(length, family.ordinal());
+        Digest hash = murmur(length, family.ordinal());
+        if (scratch.length > KEPT_BYTES_MAX) scratch = new byte[USUAL_BYTES];
+        return hash;
     }
 
     private void copy(Bytes from, int at) {

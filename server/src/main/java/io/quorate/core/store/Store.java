@@ -31,6 +31,13 @@ public interface Store extends AutoCloseable {
      */
     boolean write(StoreBatch batch);
 
+    /** Tries to {@link #write} once, and then gives the batch's memory back. */
+    default boolean writeAndClear(StoreBatch batch) {
+        boolean isWritten = write(batch);
+        batch.clear();
+        return isWritten;
+    }
+
     /** A view of the current rows, which later writes do not change. */
     StoreView view();
 

@@ -1,5 +1,7 @@
 package io.quorate.replica.digest;
 
+import io.quorate.replica.snapshot.ByteRate;
+
 /**
  * How often members compare and scrub their states.
  *
@@ -17,6 +19,11 @@ public record DigestLimits(long periodNanos, long scrubBytesPerSecond, long scru
     /** A comparison every 2 s, and a scrub 10 minutes after the last one. */
     public static DigestLimits defaults(long scrubBytesPerSecond) {
         return new DigestLimits(2 * SECOND, scrubBytesPerSecond, 600 * SECOND);
+    }
+
+    /** An unused rate for scrubs. */
+    public ByteRate newScrubRate() {
+        return new ByteRate(scrubBytesPerSecond, Scrub.PIECE_BYTES);
     }
 
     boolean compares() {

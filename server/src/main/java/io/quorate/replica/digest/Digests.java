@@ -15,6 +15,7 @@ import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Target;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.snapshot.ByteRate;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -114,6 +115,7 @@ public final class Digests implements Timed {
             KeyValueMachine state,
             Scrubbing scrubbing,
             DigestLimits limits,
+            ByteRate scrubRate,
             Owner owner) {
         this.self = self;
         this.bearings = bearings;
@@ -123,7 +125,7 @@ public final class Digests implements Timed {
         this.comparing = new Pace(limits.periodNanos());
         this.wishing = new Pace(limits.periodNanos());
         this.confirming = new Pace(limits.periodNanos());
-        this.scrub = new Scrub(state, scrubbing, limits, this::scrubbed);
+        this.scrub = new Scrub(state, scrubbing, limits, scrubRate, this::scrubbed);
         // No entry is applied to a state after the one that condemned it. A state that has come
         // further is another one, from a member that had applied that entry and was not in doubt.
         if (state.isJustCompared()) takeToHeart();

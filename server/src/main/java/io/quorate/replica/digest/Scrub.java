@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class Scrub implements Timed {
 
     /** How much one piece of work reads, and the rest of its last row. Other work waits for it. */
-    private static final int PIECE_BYTES = 128 << 10;
+    static final int PIECE_BYTES = 128 << 10;
 
     private static final class Run {
         final DigestScan scan;
@@ -51,12 +51,13 @@ final class Scrub implements Timed {
             KeyValueMachine state,
             Scrubbing port,
             DigestLimits limits,
+            ByteRate rate,
             Consumer<DigestEvent.Scrubbed> ended) {
         this.state = state;
         this.port = port;
         this.limits = limits;
         this.ended = ended;
-        this.rate = new ByteRate(limits.scrubBytesPerSecond(), PIECE_BYTES);
+        this.rate = rate;
     }
 
     /** The bytes that the current scrub has read. */

@@ -84,11 +84,11 @@ public final class Sending {
     private long lastBytes;
     private Optional<NodeId> lastServed = Optional.empty();
 
-    public Sending(Snapshots snapshots, Owner owner, SnapshotLimits limits) {
+    public Sending(Snapshots snapshots, Owner owner, SnapshotLimits limits, ByteRate rate) {
         this.snapshots = snapshots;
         this.owner = owner;
         this.limits = limits;
-        this.rate = new ByteRate(limits.bytesPerSecond(), limits.chunkBytes());
+        this.rate = rate;
     }
 
     /** A member needs a snapshot. If it is getting one already, that continues. */

@@ -42,6 +42,11 @@ public record SnapshotLimits(
                 3);
     }
 
+    /** An unused rate for sending. */
+    public ByteRate newRate() {
+        return new ByteRate(bytesPerSecond, chunkBytes);
+    }
+
     /** The same limits with another rate. */
     public SnapshotLimits withBytesPerSecond(long bytes) {
         return new SnapshotLimits(

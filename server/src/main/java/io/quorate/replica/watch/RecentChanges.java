@@ -1,5 +1,6 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.Share;
 import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.KeyEvent;
 
@@ -12,13 +13,15 @@ final class RecentChanges {
     private static final int CAPACITY_MIN = 16;
 
     private final int bytesMax;
+    private final Share share;
     private KeyEvent[] ring = new KeyEvent[CAPACITY_MIN];
     private int first;
     private int size;
     private long bytes;
     private ChangeId coveredFrom = ChangeId.first(1);
 
-    RecentChanges(int bytesMax) {
+    RecentChanges(int bytesMax, Share share) {
+        this.share = share;
         this.bytesMax = bytesMax;
     }
 
@@ -28,6 +31,7 @@ final class RecentChanges {
         first = 0;
         size = 0;
         bytes = 0;
+        share.hold(0);
         coveredFrom = ChangeId.first(revision + 1);
     }
 
@@ -38,6 +42,14 @@ final class RecentChanges {
         size++;
         bytes += event.bytes();
         while (bytes > bytesMax) drop();
+    }
+
+    /** Drops the oldest changes while all groups together keep too many. */
+    void makeRoomForOthers() {
+        share.hold(bytes);
+        long kept = share.mayKeep();
+        while (bytes > kept) drop();
+        share.hold(bytes);
     }
 
     private void drop() {

@@ -2,6 +2,7 @@ package io.quorate.replica.watch;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.Share;
 import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.FeedPage;
 import io.quorate.core.state.Interest;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The watches of one node. Applying a change only marks the watches that it concerns. Each turn
+ * The watches of one group. Applying a change only marks the watches that it concerns. Each turn
  * then sends them a bounded amount of events. The events come from the ring of recent changes. A
  * watch that has fallen behind the ring gets them from a page of the store, which is read off the
  * loop. A watch whose sink is not ready waits; it takes no memory but for its position in the
@@ -31,6 +32,7 @@ public final class WatchHub {
     private final KeyValueMachine state;
     private final WatchPorts ports;
     private final WatchLimits limits;
+    private final Share open;
     private final RecentChanges recent;
     private final Interests interests = new Interests();
     private final ProgressMarks marks = new ProgressMarks();
@@ -49,10 +51,17 @@ public final class WatchHub {
 
     /** Creates a hub for the changes of a state machine on the same loop. */
     public WatchHub(KeyValueMachine state, WatchPorts ports, WatchLimits limits) {
+        this(state, ports, limits, WatchShares.of(limits));
+    }
+
+    /** The same for one of several groups. */
+    public WatchHub(
+            KeyValueMachine state, WatchPorts ports, WatchLimits limits, WatchShares shares) {
         this.state = state;
         this.ports = ports;
         this.limits = limits;
-        this.recent = new RecentChanges(limits.recentBytes());
+        this.open = shares.watches();
+        this.recent = new RecentChanges(limits.recentBytes(), shares.recent());
     }
 
     /**
@@ -79,6 +88,7 @@ public final class WatchHub {
         var watcher = new Watcher(++lastId, interest, progressNanos, sink);
         watcher.next = ChangeId.first(first);
         watchers.put(watcher.id, watcher);
+        open.hold(watchers.size());
         interests.add(watcher);
         marks.add(watcher, nowNanos);
         queue(watcher);
@@ -89,7 +99,7 @@ public final class WatchHub {
         if (isStopping) return Optional.of(new WatchEnd.Stopping());
         if (isCondemned) return Optional.of(new WatchEnd.Unsound());
         if (isLeaderlessForLong()) return Optional.of(new WatchEnd.NoLeader());
-        if (watchers.size() >= limits.watchesMax()) return Optional.of(new WatchEnd.TooMany());
+        if (watchers.size() >= open.room()) return Optional.of(new WatchEnd.TooMany());
         long shown = Math.max(state.compactedRevision(), state.jumps().watchableFrom(first));
         return first >= shown
                 ? Optional.empty()
@@ -125,6 +135,7 @@ public final class WatchHub {
             recent.add(event);
             interests.find(event, watcher -> concerns(watcher, event.change()));
         }
+        state.events().clear();
         revision = state.revision();
     }
 
@@ -247,6 +258,7 @@ public final class WatchHub {
     private void remove(Watcher watcher) {
         watcher.waits = Waits.FOR_NOTHING;
         watchers.remove(watcher.id);
+        open.hold(watchers.size());
         interests.remove(watcher);
         marks.remove(watcher);
         if (!watchers.isEmpty()) return;
@@ -275,6 +287,7 @@ public final class WatchHub {
             bytes += serve(due.poll());
         }
         while (!behind.isEmpty() && reading < limits.readsMax()) read(behind.poll());
+        recent.makeRoomForOthers();
         if (!due.isEmpty()) ports.goOn();
     }
 

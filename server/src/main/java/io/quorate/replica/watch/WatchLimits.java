@@ -4,8 +4,8 @@ package io.quorate.replica.watch;
  * Limits on the resources that watches use.
  *
  * @param watchesMax watches at once, on one node
- * @param recentBytes the size of the ring of recent changes, in bytes. A watch that is further
- *     behind reads from the store
+ * @param recentBytes the size of all rings of recent changes on one node, in bytes. A watch that is
+ *     further behind reads from the store
  * @param responseBytes the most bytes of events in one message, which has at least one event. A
  *     client that never reads costs this much and what its stream buffers
  * @param rowsMax the most changes to examine for one message, whether or not the watch wants them

@@ -25,6 +25,7 @@ import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Standing;
+import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
 import io.quorate.replica.snapshot.Manifest;
@@ -78,7 +79,7 @@ final class MaintenanceServiceTest {
                         new Headers(identity),
                         new Failures(new PeerDirectory()),
                         this.new Source(),
-                        MIB,
+                        new ByteRate(MIB, MIB),
                         time::nanoTime);
         service.start();
     }

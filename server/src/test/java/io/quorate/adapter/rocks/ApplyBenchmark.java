@@ -8,6 +8,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.LatestCache;
 import io.quorate.core.store.Family;
 
 import java.io.IOException;
@@ -48,8 +49,7 @@ final class ApplyBenchmark {
     public static void main(String[] args) throws IOException {
         Path directory = Files.createTempDirectory(Path.of(args[0]), "apply");
         int puts = args.length > 1 ? Integer.parseInt(args[1]) : PUTS_A_ROUND_DEFAULT;
-        int cacheBytes =
-                args.length > 2 ? Integer.parseInt(args[2]) : KeyValueMachine.CACHE_BYTES_DEFAULT;
+        int cacheBytes = args.length > 2 ? Integer.parseInt(args[2]) : LatestCache.BYTES_DEFAULT;
         try (RocksStore store = RocksStore.open(directory)) {
             var benchmark = new ApplyBenchmark(store, cacheBytes);
             benchmark.round("create", KEYS, true);

@@ -26,7 +26,7 @@ class RocksFiguresTest {
 
     @Test
     void theOpenDatabaseIsMeasuredAndAClosedOneIsNot() throws IOException {
-        var stores = new RocksStores(directory, RocksLimits.DEFAULT, new Told());
+        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), new Told());
         assertEquals(Optional.empty(), stores.figures());
         Store store = stores.open("one");
         StoreBatch batch = store.batch();
@@ -51,7 +51,7 @@ class RocksFiguresTest {
     /** A snapshot is opened to check it, and is not always installed. */
     @Test
     void aStateThatIsOpenedBesideTheLiveOneDoesNotHideIt() throws IOException {
-        var stores = new RocksStores(directory, RocksLimits.DEFAULT, new Told());
+        var stores = new RocksStores(directory, new RocksBudget(RocksLimits.DEFAULT), new Told());
         Store live = stores.open("one");
         StoreBatch batch = live.batch();
         batch.put(Family.LATEST, Bytes.utf8("k"), Bytes.utf8("v"));

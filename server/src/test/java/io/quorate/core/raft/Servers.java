@@ -7,6 +7,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Promise;
 import io.quorate.core.engine.Proposal;
@@ -32,6 +33,9 @@ final class Servers {
 
     static final long MILLISECOND = 1_000_000;
 
+    /** The shares of another group on the same node. */
+    final LogMemory neighbour = LogMemory.defaults();
+
     private final RaftEngine engine;
     private long nowNanos = MILLISECOND;
     private long lastTicket;
@@ -47,7 +51,8 @@ final class Servers {
                         config,
                         n(self),
                         recovered.withMembers(Members.withoutAddresses(voterIds, learnerIds)),
-                        new SplittableRandom(7));
+                        new SplittableRandom(7),
+                        neighbour.another());
         run(new Input.Tick());
     }
 

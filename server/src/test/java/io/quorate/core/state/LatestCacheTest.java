@@ -25,6 +25,19 @@ class LatestCacheTest {
     }
 
     @Test
+    void groupsShareTheMemoryButNoRow() {
+        var busy = new LatestCache(64 << 10);
+        LatestCache quiet = busy.another();
+        quiet.put(key(1), bytes("quiet"), Bytes.EMPTY);
+        assertEquals(Optional.empty(), busy.get(key(1)));
+        busy.put(key(1), bytes("busy"), Bytes.EMPTY);
+        busy.remove(key(1));
+        assertEquals(Optional.of(bytes("quiet")), quiet.get(key(1)));
+        for (int i = 0; i < 100; i++) busy.put(key(i), Bytes.wrap(new byte[1_000]), Bytes.EMPTY);
+        assertEquals(Optional.empty(), quiet.get(key(1)));
+    }
+
+    @Test
     void overwritesARowThatFitsInItsPlace() {
         var cache = new LatestCache(4 << 10);
         for (int i = 0; i < 16; i++) cache.put(key(i), bytes("0123456789"), Bytes.EMPTY);

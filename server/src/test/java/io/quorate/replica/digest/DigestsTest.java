@@ -44,6 +44,7 @@ class DigestsTest {
                     state,
                     (scan, bytes) -> {},
                     new DigestLimits(1_000_000_000L, 0, 0),
+                    DigestLimits.NEVER.newScrubRate(),
                     new Telling());
 
     /** He was damaged, and has got a state that ends behind what he said so of. */

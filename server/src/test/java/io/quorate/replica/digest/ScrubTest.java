@@ -35,7 +35,13 @@ class ScrubTest {
         Queue<DigestScan> asked = new ArrayDeque<>();
         List<DigestEvent.Scrubbed> ended = new ArrayList<>();
         var aRowASecond = new DigestLimits(Long.MAX_VALUE, ROW_BYTES, 0);
-        var scrub = new Scrub(state, (scan, _) -> asked.add(scan), aRowASecond, ended::add);
+        var scrub =
+                new Scrub(
+                        state,
+                        (scan, _) -> asked.add(scan),
+                        aRowASecond,
+                        aRowASecond.newScrubRate(),
+                        ended::add);
         for (long now = 0; ended.isEmpty(); now += TICK_NANOS) {
             scrub.tick(now);
             if (asked.isEmpty()) continue;

@@ -45,7 +45,7 @@ final class SendingTest {
     private final List<NodeId> ended = new ArrayList<>();
     private final List<Long> tickets = new ArrayList<>();
     private final List<Bytes> released = new ArrayList<>();
-    private final Sending sending = new Sending(new Reads(), new Network(), SLOW);
+    private final Sending sending = new Sending(new Reads(), new Network(), SLOW, SLOW.newRate());
     private long nowNanos;
 
     /** A receiver that has its chunk asks for the next; one that waits asks again. */
@@ -105,7 +105,12 @@ final class SendingTest {
     @Test
     void aReceiverThatRestartsGoesOnWithTheSameSnapshot() {
         var receiver = new NodeId("n1");
-        var patient = new Sending(new Reads(), new Network(), SnapshotLimits.defaults());
+        var patient =
+                new Sending(
+                        new Reads(),
+                        new Network(),
+                        SnapshotLimits.defaults(),
+                        SnapshotLimits.defaults().newRate());
         patient.begin(nowNanos, receiver);
         patient.taken(nowNanos, Optional.of(MANIFEST));
         for (int second = 0; second < 100; second++) {

@@ -38,7 +38,11 @@ final class WatchedMachine {
     private final List<Entry> log = new ArrayList<>();
 
     WatchedMachine(WatchLimits limits) {
-        hub = new WatchHub(state, steps, limits);
+        this(limits, WatchShares.of(limits));
+    }
+
+    WatchedMachine(WatchLimits limits, WatchShares shares) {
+        hub = new WatchHub(state, steps, limits, shares);
     }
 
     static Command put(String key, String value) {

@@ -5,6 +5,7 @@ import io.quorate.adapter.grpc.call.Asker;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.memory.OpenReads;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
 import io.quorate.replica.Failure;
@@ -23,7 +24,10 @@ import java.util.function.Function;
  */
 public final class ViewReads {
 
-    /** How many views may be open. Each keeps the store from reclaiming the rows that it shows. */
+    /**
+     * How many views a node may have open. Each keeps the store from reclaiming the rows that it
+     * shows.
+     */
     private static final int OPEN_MAX = 256;
 
     private final KeyspaceNames names;
@@ -31,7 +35,8 @@ public final class ViewReads {
     private final Failures failures;
     private final Executor pool;
     private final AnswerRoom answers;
-    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger open;
+    private final AtomicInteger sorts;
 
     /** Takes the pool that reads views. It must not be the loop. */
     public ViewReads(
@@ -39,12 +44,15 @@ public final class ViewReads {
             Headers headers,
             Failures failures,
             Executor pool,
-            AnswerRoom answers) {
+            AnswerRoom answers,
+            OpenReads ofNode) {
         this.names = names;
         this.headers = headers;
         this.failures = failures;
         this.pool = pool;
         this.answers = answers;
+        this.open = ofNode.views();
+        this.sorts = ofNode.sorts();
     }
 
     public Headers headers() {
@@ -57,6 +65,11 @@ public final class ViewReads {
 
     public AnswerRoom answers() {
         return answers;
+    }
+
+    /** Counts the sorted ranges of the node. */
+    public AtomicInteger sorts() {
+        return sorts;
     }
 
     /** Reads a view. */

@@ -14,9 +14,6 @@ public interface GroupCalls {
     /** Sees the calls of clients before the services do, but not those that members hand on. */
     List<ServerInterceptor> atClientPort();
 
-    /** How many views of its store are open. Any thread may ask. */
-    int views();
-
     /** The group or the node is stopping. Ends streams after their answers. */
     void stop();
 }

@@ -12,6 +12,7 @@ import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.core.Share;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -37,7 +38,7 @@ import java.util.function.IntConsumer;
 /** The open streams of batches, and how their operations reach the replica. On the loop. */
 public final class Pipelines {
 
-    /** The limit on open streams, because each may hold some megabytes. */
+    /** The limit on one group's streams, because each may hold some megabytes. */
     static final int STREAMS_MAX = 1_024;
 
     private final Executor loop;
@@ -49,6 +50,7 @@ public final class Pipelines {
     private final PastGets past;
     private final CallListener calls;
     private final CallMemory memory;
+    private final Share share;
     private final Set<PipelineStream> streams = new LinkedHashSet<>();
 
     public Pipelines(
@@ -69,14 +71,16 @@ public final class Pipelines {
         this.past = past;
         this.calls = calls;
         this.memory = memory;
+        this.share = memory.streams().another();
     }
 
     StreamObserver<PipelineRequest> open(ServerCallStreamObserver<PipelineResponse> call) {
         var stream = new PipelineStream(this, call);
-        if (streams.size() == STREAMS_MAX) {
+        if (streams.size() >= Math.min(STREAMS_MAX, share.room())) {
             stream.refuse(failures.of(new Failure.Overloaded("streams")));
         } else {
             streams.add(stream);
+            share.hold(streams.size());
             stream.begin(Metered.ofCall());
         }
         return stream;
@@ -85,6 +89,7 @@ public final class Pipelines {
     /** A stream has ended. */
     void ended(PipelineStream stream) {
         streams.remove(stream);
+        share.hold(streams.size());
     }
 
     /** Ends each stream after its answers, so that its client knows that the rest is not done. */

@@ -29,10 +29,11 @@ public final class RangeReads {
     private static final int SORTS_MAX = 4;
 
     private final ViewReads reads;
-    private final AtomicInteger sorts = new AtomicInteger();
+    private final AtomicInteger sorts;
 
     public RangeReads(ViewReads reads) {
         this.reads = reads;
+        this.sorts = reads.sorts();
     }
 
     /** Begins a range. Throws the call's status if the request cannot be served. */

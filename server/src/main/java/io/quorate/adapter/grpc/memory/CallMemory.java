@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.memory;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import io.quorate.core.Share;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -11,6 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * @param calls the number of open calls
  * @param callsMax the limit on open calls, because even an idle one costs some KiB
+ * @param streams the open streams of batches; each group takes a share
+ * @param reads the open views
  * @param requests the requests that have arrived
  * @param answers the answers that will leave
  * @param buffers the buffers of clients' connections
@@ -18,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public record CallMemory(
         AtomicInteger calls,
         int callsMax,
+        Share streams,
+        OpenReads reads,
         RequestBytes requests,
         AnswerRoom answers,
         PooledByteBufAllocator buffers) {
@@ -36,6 +41,9 @@ public record CallMemory(
      * as much may be allocated for them, because a piece is freed only when all of it is unused.
      */
     private static final double PART_OF_DIRECT = 0.375;
+
+    /** The limit on streams of batches. A client opens one for each group that it uses. */
+    private static final int STREAMS_MAX = 4_096;
 
     /** Even with little memory, there is room for some of the largest requests and answers. */
     private static final long BYTES_MIN = 4 << 20;
@@ -74,6 +82,8 @@ public record CallMemory(
         return new CallMemory(
                 new AtomicInteger(),
                 (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / BYTES_A_CALL),
+                Share.of(STREAMS_MAX),
+                new OpenReads(),
                 new RequestBytes(requestBytesMax),
                 new AnswerRoom(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
                 buffers);

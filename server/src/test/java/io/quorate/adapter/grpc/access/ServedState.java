@@ -4,6 +4,7 @@ import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.memory.OpenReads;
 import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
@@ -40,7 +41,8 @@ public final class ServedState {
 
     public long nowNanos = TimeUnit.DAYS.toNanos(1);
     public final AnswerRoom answers = new AnswerRoom(ROOM_BYTES, () -> unreadBytes, () -> nowNanos);
-    public final ViewReads reads = new ViewReads(names, headers, failures, Runnable::run, answers);
+    public final ViewReads reads =
+            new ViewReads(names, headers, failures, Runnable::run, answers, new OpenReads());
     public final Writes writes = new Writes(turns, failures, CallListener.NOBODY);
 
     public ServedState() {

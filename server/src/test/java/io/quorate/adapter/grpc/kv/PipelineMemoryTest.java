@@ -46,7 +46,9 @@ final class PipelineMemoryTest {
                 new Headers(new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft"));
         var failures = new Failures(new PeerDirectory());
         var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
-        var reads = new ViewReads(names, headers, failures, loop::add, memory.answers());
+        var reads =
+                new ViewReads(
+                        names, headers, failures, loop::add, memory.answers(), memory.reads());
         return new Pipelines(
                 loop::add,
                 turns,

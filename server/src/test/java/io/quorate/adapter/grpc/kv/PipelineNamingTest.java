@@ -74,7 +74,14 @@ final class PipelineNamingTest {
                 new KeyspaceNames(arrivals::add, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var past =
-                new PastGets(new ViewReads(names, headers, failures, loop::add, memory.answers()));
+                new PastGets(
+                        new ViewReads(
+                                names,
+                                headers,
+                                failures,
+                                loop::add,
+                                memory.answers(),
+                                memory.reads()));
         client =
                 new PipelineClient(
                         new Pipelines(

@@ -12,6 +12,7 @@ import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.memory.AnswerRoom;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
@@ -64,8 +65,8 @@ final class PipelineStreamTest {
         var failures = new Failures(new PeerDirectory());
         var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
-        var past =
-                new PastGets(new ViewReads(names, headers, failures, loop::add, memory.answers()));
+        AnswerRoom room = memory.answers();
+        var reads = new ViewReads(names, headers, failures, loop::add, room, memory.reads());
         pipelines =
                 new Pipelines(
                         loop::add,
@@ -73,7 +74,7 @@ final class PipelineStreamTest {
                         names,
                         headers,
                         failures,
-                        past,
+                        new PastGets(reads),
                         CallListener.NOBODY,
                         memory);
     }

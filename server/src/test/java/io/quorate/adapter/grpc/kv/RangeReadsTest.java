@@ -15,6 +15,7 @@ import io.quorate.adapter.grpc.call.Asker;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.memory.OpenReads;
 import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.FakeCall;
@@ -53,7 +54,8 @@ class RangeReadsTest {
                     new Headers(new Identity(1, new NodeId("n1"), 1, "", "", "", "raft")),
                     failures,
                     Runnable::run,
-                    new AnswerRoom(Long.MAX_VALUE, () -> 0, System::nanoTime));
+                    new AnswerRoom(Long.MAX_VALUE, () -> 0, System::nanoTime),
+                    new OpenReads());
     private final RangeReads ranges = new RangeReads(views);
 
     @BeforeEach

@@ -1,0 +1,132 @@
+package io.quorate.adapter.rocks;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Holds all stores of a node to one set of {@link RocksLimits}. They share one cache, the memory
+ * for memtables, and the open files. RocksDB's threads belong to the process anyway. Any thread may
+ * use it.
+ *
+ * <p>At its limit for memtables, RocksDB flushes whichever database writes next, however little
+ * that has. So a thread flushes the fullest one before the limit is reached.
+ */
+public final class RocksBudget {
+
+    /** The stores are looked at whenever this part of the memtables' memory was written. */
+    private static final int LOOKS_A_FILL = 64;
+
+    /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
+    private static final double FILLING_PART = 0.75;
+
+    private final RocksLimits limits;
+    private final OpenFiles files;
+    private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
+    private final Executor thread;
+    private int looks;
+
+    /** Exists while a store uses it. */
+    private Optional<RocksMemory> memory = Optional.empty();
+
+    private int users;
+
+    public RocksBudget(RocksLimits limits) {
+        this(
+                limits,
+                new ThreadPoolExecutor(
+                        0,
+                        1,
+                        5,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(1),
+                        Thread.ofPlatform().name("stores").daemon().factory(),
+                        new ThreadPoolExecutor.DiscardPolicy()));
+    }
+
+    /**
+     * @param thread does one look at a time, and may drop one while another waits
+     */
+    RocksBudget(RocksLimits limits, Executor thread) {
+        this.limits = limits;
+        this.files = new OpenFiles(limits.openFilesMax());
+        this.thread = thread;
+    }
+
+    RocksLimits limits() {
+        return limits;
+    }
+
+    /** How many files a store may keep open that is opened now. */
+    int filesLeft() {
+        return files.left();
+    }
+
+    /** The large buffer that batches pass on to each other, while none has it. */
+    AtomicReference<byte[]> spareBuffer() {
+        return spareBuffer;
+    }
+
+    /** The memory for a database that is about to be opened. */
+    synchronized RocksMemory borrow() {
+        if (users++ == 0) memory = Optional.of(RocksMemory.of(limits));
+        return memory.orElseThrow();
+    }
+
+    /** A database is closed, or could not be opened. */
+    synchronized void giveBack() {
+        if (--users > 0) return;
+        memory.orElseThrow().close();
+        memory = Optional.empty();
+    }
+
+    void opened(RocksStore store, Path directory, int filesMax) {
+        stores.add(store);
+        files.opened(store, directory, filesMax);
+        thread.execute(files::divide);
+    }
+
+    void closed(RocksStore store) {
+        stores.remove(store);
+        files.closed(store);
+    }
+
+    /** A store has taken a batch. Never waits. */
+    void wrote(int bytes) {
+        if (writtenBytes.addAndGet(bytes) < limits.memtableBytes() / LOOKS_A_FILL) return;
+        writtenBytes.set(0);
+        thread.execute(this::look);
+    }
+
+    private void look() {
+        if (stores.size() > 1) flushFullest();
+        if (++looks % LOOKS_A_FILL != 0) return;
+        files.count();
+        files.divide();
+    }
+
+    private void flushFullest() {
+        record Filling(RocksStore store, long bytes) {}
+        List<Filling> fullestFirst =
+                stores.stream()
+                        .map(store -> new Filling(store, store.fillingBytes()))
+                        .sorted(Comparator.comparingLong(Filling::bytes).reversed())
+                        .toList();
+        long bytes = fullestFirst.stream().mapToLong(Filling::bytes).sum();
+        for (Filling next : fullestFirst) {
+            if (bytes <= limits.memtableBytes() * FILLING_PART) return;
+            if (next.store().beginFlush()) bytes -= next.bytes();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.core;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * One group's share of something that a node has only so much of. A group that is busy alone may
+ * use all of it. One loop owns all shares of a budget, but any thread may make {@link #another}.
+ */
+public final class Share {
+
+    /** Each may hold this part of the budget, even if others have taken all. */
+    private static final int OWN_PART_DIVISOR = 256;
+
+    private static final class Budget {
+        private final long max;
+        private final Set<Share> holders = new LinkedHashSet<>();
+        private long held;
+
+        Budget(long max) {
+            this.max = max;
+        }
+    }
+
+    private final Budget budget;
+    private long held;
+
+    private Share(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** The first share of a new budget. */
+    public static Share of(long max) {
+        return new Share(new Budget(max));
+    }
+
+    /** An empty share of the same budget. */
+    public Share another() {
+        return new Share(budget);
+    }
+
+    /** Says how much the group holds now. One that ends must say 0. */
+    public void hold(long amount) {
+        if (held == 0 && amount > 0) budget.holders.add(this);
+        if (held > 0 && amount == 0) budget.holders.remove(this);
+        budget.held += amount - held;
+        held = amount;
+    }
+
+    /** The limit for what cannot be taken back: what the others have left. */
+    public long room() {
+        return Math.max(budget.max - (budget.held - held), budget.max / OWN_PART_DIVISOR);
+    }
+
+    /**
+     * How much of what it holds a cache may keep. If all hold too much, the largest ones shrink to
+     * a common level (max-min fairness). So who came first has no advantage.
+     */
+    public long mayKeep() {
+        if (budget.held <= budget.max) return held;
+        long level = -1;
+        for (long next = 0; next > level; next = equalPartAbove(level)) level = next;
+        return Math.min(held, level);
+    }
+
+    /** What each holder above a level gets, if those below it keep theirs. */
+    private long equalPartAbove(long level) {
+        long left = budget.max;
+        int above = 0;
+        for (Share holder : budget.holders) {
+            if (holder.held > level) above++;
+            else left -= holder.held;
+        }
+        return left / above;
+    }
+}

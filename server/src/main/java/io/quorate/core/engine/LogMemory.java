@@ -1,0 +1,30 @@
+package io.quorate.core.engine;
+
+import io.quorate.core.Share;
+
+/**
+ * An engine's shares of its node's memory for entries, in bytes. They hold beside its own bounds.
+ *
+ * @param unapplied entries that are not applied yet
+ * @param cached applied entries that a member still lacks
+ * @param inflight entries on their way to one member, because all groups use the same link
+ */
+public record LogMemory(Share unapplied, Share cached, Share inflight) {
+
+    /** For the default heap. One group with a stalled store leaves room for the others. */
+    public static LogMemory defaults() {
+        return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), Share.of(8L << 20));
+    }
+
+    /** For another engine of the same node. */
+    public LogMemory another() {
+        return new LogMemory(unapplied.another(), cached.another(), inflight.another());
+    }
+
+    /** The engine has taken its last step. */
+    public void giveBack() {
+        unapplied.hold(0);
+        cached.hold(0);
+        inflight.hold(0);
+    }
+}

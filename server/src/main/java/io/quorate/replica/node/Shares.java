@@ -1,0 +1,15 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.state.LatestCache;
+import io.quorate.replica.Rates;
+import io.quorate.replica.watch.WatchShares;
+
+/** One group's shares of the budgets that the node's loop owns. */
+public record Shares(LatestCache cache, LogMemory log, WatchShares watches, Rates rates) {
+
+    /** For another group of the same node. Any thread may call this. */
+    public Shares another() {
+        return new Shares(cache, log.another(), watches.another(), rates.another());
+    }
+}
