@@ -90,6 +90,8 @@ spec:
           image: quorate:0.1.0
           ports:
             - {name: clients, containerPort: 7101}
+            # The members also probe each other over UDP on this port, so a NetworkPolicy should allow
+            # both. It needs no entry, and `kubectl apply` would confuse two entries of one number.
             - {name: peers, containerPort: 7201}
             - {name: http, containerPort: 7301}
           env:
