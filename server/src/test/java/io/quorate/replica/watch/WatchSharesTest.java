@@ -23,17 +23,17 @@ class WatchSharesTest {
 
     @Test
     void theLimitOnWatchesIsTheNodes() {
-        assertTrue(watches(one, new RecordingSink()));
-        assertTrue(watches(other, new RecordingSink()));
-        assertFalse(watches(other, new RecordingSink()));
+        assertTrue(watches(one, new RecordingSink(1_000)));
+        assertTrue(watches(other, new RecordingSink(1_000)));
+        assertFalse(watches(other, new RecordingSink(1_000)));
         one.hub.stop();
-        assertTrue(watches(other, new RecordingSink()));
+        assertTrue(watches(other, new RecordingSink(1_000)));
     }
 
     @Test
     void aGroupThatHasFallenQuietGivesRecentChangesUpForABusyOne() {
         for (WatchedMachine busy : List.of(one, other)) {
-            var sink = new RecordingSink();
+            var sink = new RecordingSink(1_000);
             watches(busy, sink);
             for (int i = 0; i < 100; i++) {
                 busy.apply(WatchedMachine.put("a", "v".repeat(100)));
