@@ -11,6 +11,7 @@ import io.quorate.client.RangePage;
 import io.quorate.client.RangeQuery;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -47,8 +48,33 @@ final class Holdings {
             Set<String> unknown,
             KvdProcess node,
             Consistency level) {
-        String where = level + " at " + node.id();
-        NavigableMap<String, KeyValue> found = contents(prefix, node, level);
+        try (var client = client(node, level)) {
+            assertFound(
+                    acknowledged,
+                    unknown,
+                    contents(prefix, node, client),
+                    level + " at " + node.id());
+        }
+    }
+
+    /** The same for the writers of several keyspaces, by name, with linearizable reads. */
+    static void assertHolds(Map<String, RecordingWriter> writers, KvdProcess node) {
+        try (var client = client(node, Consistency.LINEARIZABLE)) {
+            writers.forEach(
+                    (name, writer) ->
+                            assertFound(
+                                    writer.acknowledged(),
+                                    writer.unknown(),
+                                    contents("lane-", node, client.keyspace(name)),
+                                    name + " at " + node.id()));
+        }
+    }
+
+    private static void assertFound(
+            NavigableMap<String, String> acknowledged,
+            Set<String> unknown,
+            NavigableMap<String, KeyValue> found,
+            String where) {
         for (var written : acknowledged.entrySet()) {
             KeyValue kv = found.remove(written.getKey());
             assertTrue(kv != null, () -> "lost, " + where + ": " + written.getKey());
@@ -61,10 +87,9 @@ final class Holdings {
 
     /** All keys with a prefix, as one node gives them. */
     private static NavigableMap<String, KeyValue> contents(
-            String prefix, KvdProcess node, Consistency level) {
+            String prefix, KvdProcess node, KvClient client) {
         NavigableMap<String, KeyValue> contents = new TreeMap<>();
-        try (var client = client(node, level);
-                var pages = client.pages(RangeQuery.prefix(Bytes.utf8(prefix)))) {
+        try (var pages = client.pages(RangeQuery.prefix(Bytes.utf8(prefix)))) {
             while (pages.hasNext()) {
                 RangePage page = pages.next();
                 assertEquals(node.id(), page.header().node(), "who answered");

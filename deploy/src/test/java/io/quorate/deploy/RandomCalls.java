@@ -12,6 +12,8 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.KeyspaceResponse;
+import io.quorate.wire.GroupHeader;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Calls of all methods with random messages, some at a time. */
 final class RandomCalls implements AutoCloseable {
@@ -51,6 +54,7 @@ final class RandomCalls implements AutoCloseable {
     private final Map<String, Long> ends = new TreeMap<>();
     private final ArrayDeque<String> last = new ArrayDeque<>();
     private final List<String> untyped = new ArrayList<>();
+    private final Map<String, Integer> routes = new TreeMap<>();
     private long done;
     private long made;
 
@@ -134,10 +138,35 @@ final class RandomCalls implements AutoCloseable {
         var options = CallOptions.DEFAULT.withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS);
         ManagedChannel to = channels.get(random.nextInt(channels.size()));
         ClientCall<Q, R> call = to.newCall(method, options);
-        call.start(new Listener<>(method.getFullMethodName(), ask.kibibytes()), new Metadata());
+        call.start(new Listener<>(method.getFullMethodName(), ask.kibibytes()), headers(ask));
         if (answers > 0) call.request(answers);
         for (Message request : ask.requests()) call.sendMessage((Q) request);
         call.halfClose();
+    }
+
+    /** Most calls go to the group of the keyspace that they name, and some to another one. */
+    private synchronized Metadata headers(Ask ask) {
+        var headers = new Metadata();
+        if (random.nextInt(8) == 0) {
+            GroupHeader.addTo(headers, random.nextInt(-1, 8));
+        } else {
+            ask.requests().stream()
+                    .flatMap(RandomCalls::texts)
+                    .filter(routes::containsKey)
+                    .findFirst()
+                    .ifPresent(name -> GroupHeader.addTo(headers, routes.get(name)));
+        }
+        return headers;
+    }
+
+    private static Stream<String> texts(Object part) {
+        return switch (part) {
+            case String text -> Stream.of(text);
+            case Message message ->
+                    message.getAllFields().values().stream().flatMap(RandomCalls::texts);
+            case List<?> repeated -> repeated.stream().limit(1).flatMap(RandomCalls::texts);
+            default -> Stream.empty();
+        };
     }
 
     private synchronized Message request(MethodDescriptor<?, ?> method) {
@@ -176,6 +205,9 @@ final class RandomCalls implements AutoCloseable {
 
     private synchronized void answered(Object answer) {
         messages.remember((Message) answer);
+        if (answer instanceof KeyspaceResponse about) {
+            routes.put(about.getKeyspace().getName(), Math.max(1, about.getKeyspace().getGroup()));
+        }
     }
 
     /** How calls ended, by their codes. */

@@ -5,7 +5,6 @@ import io.quorate.client.DoneException;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.RequestOptions;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +35,7 @@ final class RecordingWriter implements AutoCloseable {
     /** Far more than it takes: it says that nothing moves, not that a machine is slow. */
     private static final Duration PROGRESS_DEADLINE = Duration.ofSeconds(120);
 
+    private final KvClient given;
     private final KvClient client;
     private final NavigableMap<String, String> acknowledged = new ConcurrentSkipListMap<>();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
@@ -48,13 +48,14 @@ final class RecordingWriter implements AutoCloseable {
 
     /** Begins to write to the cluster at these endpoints, with commas between. */
     RecordingWriter(String endpoints) {
-        var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        client =
-                KvClient.builder()
-                        .endpoints(List.of(endpoints.split(",")))
-                        .options(options)
-                        .build();
-        for (int lane = 0; lane < LANES; lane++) {
+        this(KvClient.of(endpoints), LANES);
+    }
+
+    /** Begins to write to the keyspace of a client, so many keys at a time, and closes it later. */
+    RecordingWriter(KvClient given, int atATime) {
+        this.given = given;
+        client = given.with(given.options().withTimeout(CALL_TIMEOUT));
+        for (int lane = 0; lane < atATime; lane++) {
             String prefix = String.format("lane-%02d/", lane);
             lanes.add(Thread.ofVirtual().start(() -> write(prefix)));
         }
@@ -90,7 +91,7 @@ final class RecordingWriter implements AutoCloseable {
     /** Waits until so many writes are acknowledged from now on. */
     void awaitAcknowledged(int more) {
         progress.drainPermits();
-        hurried.set(more + HURRIED_BEYOND);
+        hurried.set(more + Math.min(more, HURRIED_BEYOND));
         try {
             if (!progress.tryAcquire(more, PROGRESS_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(
@@ -151,6 +152,6 @@ final class RecordingWriter implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        client.close();
+        given.close();
     }
 }

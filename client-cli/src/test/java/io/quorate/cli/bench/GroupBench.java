@@ -1,0 +1,145 @@
+package io.quorate.cli.bench;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.PutResult;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * The load of {@code deploy/bench/groups.sh}. It reads one order a line, and answers each with one
+ * line: {@code create N}, {@code reach N}, {@code kill N PID} and {@code compare ROUNDS CALLERS}.
+ */
+public final class GroupBench {
+
+    private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
+    private static final List<Integer> COMPARED = List.of(1, 8, 64);
+    private static final long TURN_NANOS = 2_000_000_000L;
+
+    private final KvClient client;
+    private final List<KvClient> groups = new ArrayList<>();
+
+    private GroupBench(KvClient client) {
+        this.client = client;
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        try (var client = KvClient.of(arguments[0]);
+                var orders =
+                        new BufferedReader(
+                                new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            var bench =
+                    new GroupBench(
+                            client.with(client.options().withTimeout(Duration.ofMinutes(1))));
+            orders.lines().forEach(order -> System.out.println(bench.obey(order.split(" ", -1))));
+        }
+    }
+
+    private String obey(String[] order) {
+        int count = Integer.parseInt(order[1]);
+        return switch (order[0]) {
+            case "create" -> create(count);
+            case "reach" -> reach(count);
+            case "kill" -> kill(count, ProcessHandle.of(Long.parseLong(order[2])).orElseThrow());
+            case "compare" -> compare(count, Integer.parseInt(order[2]));
+            default -> throw new IllegalArgumentException(order[0]);
+        };
+    }
+
+    private String create(int count) {
+        while (groups.size() < count) {
+            String name = "space-" + groups.size();
+            client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+            groups.add(client.keyspace(name));
+        }
+        return reach(count);
+    }
+
+    /** Writes once to each group, to all at the same time. */
+    private String reach(int count) {
+        long begun = System.nanoTime();
+        var puts =
+                groups.stream()
+                        .limit(count)
+                        .map(
+                                group ->
+                                        put(group)
+                                                .thenApply(
+                                                        _ ->
+                                                                (System.nanoTime() - begun)
+                                                                        / 1_000_000))
+                        .toList();
+        List<Long> millis = puts.stream().map(CompletableFuture::join).sorted().toList();
+        return "median %d ms, last %d ms".formatted(millis.get(count / 2), millis.getLast());
+    }
+
+    private String kill(int count, ProcessHandle node) {
+        var load = CompletableFuture.runAsync(() -> putsPerSecond(count, count));
+        LockSupport.parkNanos(TURN_NANOS / 2);
+        node.destroyForcibly();
+        String reached = reach(count);
+        load.join();
+        return reached;
+    }
+
+    /** The counts of groups take turns, so that a machine whose speed changes treats them alike. */
+    private String compare(int rounds, int callers) {
+        Map<Integer, List<Long>> rates = new TreeMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (int count : COMPARED)
+                rates.computeIfAbsent(count, _ -> new ArrayList<>())
+                        .add(putsPerSecond(count, callers));
+        }
+        return rates.toString();
+    }
+
+    private long putsPerSecond(int count, int callers) {
+        long begun = System.nanoTime();
+        var done = new AtomicLong();
+        List<CompletableFuture<Void>> ends =
+                Stream.generate(CompletableFuture<Void>::new).limit(callers).toList();
+        for (int i = 0; i < callers; i++)
+            putUntil(groups.get(i % count), begun + TURN_NANOS, done, ends.get(i));
+        ends.forEach(CompletableFuture::join);
+        return done.get() * 1_000_000_000 / (System.nanoTime() - begun);
+    }
+
+    private static void putUntil(
+            KvClient group, long endNanos, AtomicLong done, CompletableFuture<Void> end) {
+        var _ =
+                put(group)
+                        .whenComplete(
+                                (_, failure) -> {
+                                    done.incrementAndGet();
+                                    if (failure != null) end.completeExceptionally(failure);
+                                    else if (System.nanoTime() - endNanos >= 0) end.complete(null);
+                                    else putUntil(group, endNanos, done, end);
+                                });
+    }
+
+    /** Repeats a put whose outcome is unknown. */
+    private static CompletableFuture<PutResult> put(KvClient group) {
+        Bytes key = Bytes.utf8("key-" + ThreadLocalRandom.current().nextInt(1_000));
+        return group.putAsync(key, VALUE)
+                .exceptionallyCompose(
+                        failure ->
+                                failure instanceof OutcomeUnknownException
+                                        ? put(group)
+                                        : CompletableFuture.failedFuture(failure));
+    }
+}

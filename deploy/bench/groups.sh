@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# Measures what groups cost. See --help.
+set -euo pipefail
+
+usage() {
+    cat <<'TEXT'
+Usage: groups.sh [--warmup ROUNDS] [--rounds ROUNDS] [--callers N]
+
+Starts three nodes on loopback, with the default timeouts, and prints:
+- how soon 20 groups write again when each node in turn is killed under load;
+- puts a second of 256 callers over 1, 8 and 64 groups, in 5 rounds after 15 of warm-up;
+- what an idle node takes with 100 groups, and how long all nodes take to start again.
+
+Needs 'mvn -q -DskipTests package' first, jq and curl.
+TEXT
+}
+
+# shellcheck source=deploy/bench/nodes.sh
+source "$(dirname -- "${BASH_SOURCE[0]}")/nodes.sh"
+load_class=io.quorate.cli.bench.GroupBench
+patience=()
+warmup=15 rounds=5 callers=256
+read_numbers 'warmup rounds callers' "$@"
+
+# Gives the load an order, and prints its answer.
+order() {
+    local before
+    before=$(wc -l <"$work/load.jsonl")
+    phase "$*"
+    while (($(wc -l <"$work/load.jsonl") == before)); do
+        kill -0 "$load" 2>/dev/null || fail "the load ended: $(tail -n 30 "$work/load.log")"
+        sleep 0.2
+    done
+    tail -n 1 "$work/load.jsonl"
+}
+
+ticks() { awk '{ print $14 + $15 }' "/proc/${pids[0]}/stat"; }
+
+# What n0 takes in ten idle seconds.
+idle() {
+    local before sent
+    sent=$(metric 0 quorate_network_peer_sent_bytes_total)
+    sleep 10
+    before=$(ticks)
+    sleep 10
+    echo "$((($(ticks) - before) * 100 / $(getconf CLK_TCK))) ms of processor a second," \
+        "$(awk '/^VmRSS/ { print int($2 / 1024) }' "/proc/${pids[0]}/status") MiB resident," \
+        "$((($(metric 0 quorate_network_peer_sent_bytes_total) - sent) / 20)) bytes sent a second"
+}
+
+prepare
+warn_if_busy
+for i in 0 1 2; do start_node "$i"; done
+for i in 0 1 2; do await_ready "$i"; done
+start_load
+echo "idle, group 1 alone: $(idle)"
+order create 20 >/dev/null
+for i in 0 1 2; do
+    sleep 4
+    echo "n$i killed, 20 groups write again: $(order kill 20 "${pids[$i]}")"
+    wait "${pids[$i]}" 2>/dev/null || true
+    start_node "$i"
+    await_ready "$i"
+done
+order create 64 >/dev/null
+order compare "$warmup" "$callers" >/dev/null
+echo "puts a second, by number of groups: $(order compare "$rounds" "$callers")"
+order create 100 >/dev/null
+echo "idle after the load, 100 groups: $(idle)"
+for i in 0 1 2; do stop_node "$i"; done
+for i in 0 1 2; do start_node "$i"; done
+echo "all nodes started, 100 groups write again: $(order reach 100)"
+echo "idle after the start, 100 groups: $(idle)"
+end_load

@@ -1,0 +1,95 @@
+package io.quorate.deploy;
+
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.OutcomeUnknownException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Twenty groups on real processes, under load, while nodes are killed, replaced and removed. */
+class GroupsIT {
+
+    private static final int GROUPS = 20;
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    private final Map<String, RecordingWriter> writers = new TreeMap<>();
+
+    @Test
+    @Timeout(600)
+    void noGroupLosesAnAcknowledgedWrite() {
+        try (var cluster = LocalCluster.started("groups", 3);
+                var client = PatientClient.of(cluster.endpoints())) {
+            try {
+                create(cluster, client);
+                for (KvdProcess node : cluster.nodes()) {
+                    node.kill();
+                    node.awaitEnd();
+                    awaitWritesInAll();
+                    cluster.start(node);
+                    node.awaitReady();
+                    awaitLeads(node, client);
+                }
+                KvdProcess last = moveToOneNewNode(cluster, client);
+                writers.values().forEach(RecordingWriter::stop);
+                Holdings.assertHolds(writers, last);
+            } finally {
+                writers.values().forEach(RecordingWriter::close);
+            }
+        }
+    }
+
+    private void create(LocalCluster cluster, KvClient client) {
+        KvdProcess leader = cluster.awaitLeader();
+        leader.await(
+                DEADLINE,
+                "knows groups",
+                () -> client.statusAsync(leader.clientAddress()).join().clusterVersion() >= 3);
+        List<String> names = IntStream.range(0, GROUPS).mapToObj(i -> "space-" + i).toList();
+        for (String name : names) {
+            try {
+                client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+            } catch (OutcomeUnknownException leaderHasChanged) {
+                client.keyspaces().describe(name);
+            }
+        }
+        for (String name : names) writers.put(name, new RecordingWriter(client.keyspace(name), 1));
+        awaitWritesInAll();
+    }
+
+    /** A node that has come back leads nothing until the others hand groups over. */
+    private static void awaitLeads(KvdProcess node, KvClient client) {
+        node.await(
+                DEADLINE,
+                "leads several groups",
+                () ->
+                        client.groups().listAsync(node.clientAddress()).join().groups().stream()
+                                        .filter(group -> group.leader().equals(node.id()))
+                                        .count()
+                                >= 2);
+    }
+
+    /** Each group needs the votes of the old nodes after group 1 has removed them. */
+    private KvdProcess moveToOneNewNode(LocalCluster cluster, KvClient client) {
+        List<KvdProcess> old = cluster.nodes();
+        KvdProcess fresh = cluster.joining("n4");
+        cluster.kvctl(0, "member", "replace", "n1", fresh.member());
+        cluster.awaitVoters(client, "n2", "n3", "n4");
+        cluster.kvctl(0, "member", "remove", "n2", "n3");
+        cluster.awaitVoters(client, "n4");
+        awaitWritesInAll();
+        old.forEach(KvdProcess::kill);
+        old.forEach(KvdProcess::awaitEnd);
+        return fresh;
+    }
+
+    private void awaitWritesInAll() {
+        writers.values().forEach(writer -> writer.awaitAcknowledged(2));
+    }
+}
