@@ -12,11 +12,13 @@ import io.quorate.core.session.Floor;
 import io.quorate.core.state.DigestScan;
 import io.quorate.replica.digest.Scrubbing;
 import io.quorate.replica.history.PageRead;
+import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.snapshot.SnapshotAnswer;
 import io.quorate.replica.watch.WatchSignal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** Something that arrives at a replica between two turns. */
 public sealed interface Arrival {
@@ -138,11 +140,23 @@ public sealed interface Arrival {
     /** The connection on which a peer sends to this node was closed. */
     record PeerClosed(NodeId peer) implements Arrival {}
 
+    /**
+     * These members seem not to answer, and all others do. That is a guess: nothing may depend on
+     * it for safety.
+     */
+    record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements Arrival {}
+
     /** Everything up to this ticket is durable. */
     record Persisted(long ticket) implements Arrival {}
 
     /** Entries read back from the journal. */
     record Fetched(long ticket, List<Entry> entries) implements Arrival {}
+
+    /**
+     * The resident's entries keep old segments of the node's journal. However little it writes
+     * itself, it has to flush and release them in time.
+     */
+    record JournalBacklog(Backlog backlog) implements Arrival {}
 
     /** Whether the journal has room for new entries. */
     record JournalRoom(boolean hasRoom) implements Arrival {}

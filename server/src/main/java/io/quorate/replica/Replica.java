@@ -205,6 +205,7 @@ public final class Replica implements Resident {
             case Arrival.HistoryRead(PageRead read) -> removal.take(read);
             case Arrival.OfWatch of -> ports.watches().take(of.signal());
             case Arrival.PeerClosed closed -> step(new Input.ConnectionClosed(closed.peer()));
+            case Arrival.Liveness _ -> {} // Engines have their own timeouts.
             case Arrival.Persisted persisted -> {
                 effects.durable(persisted.ticket());
                 step(new Input.Persisted(persisted.ticket()));
@@ -215,6 +216,7 @@ public final class Replica implements Resident {
                 fitness.room(nowNanos, room.hasRoom());
                 compaction.room(room.hasRoom());
             }
+            case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
             case Arrival.RingCall call -> call.refuse(new Failure.NoState());
             case Arrival.AroundRing _ -> {}

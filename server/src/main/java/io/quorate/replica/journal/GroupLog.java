@@ -1,6 +1,7 @@
 package io.quorate.replica.journal;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Acceptances;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Hole;
@@ -11,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -20,16 +22,30 @@ import java.util.TreeMap;
  */
 final class GroupLog {
 
-    /** The greatest length of an extent. To find an entry, at most this much has to be read. */
+    /** The most bytes of its own entries in an extent. */
     static final int EXTENT_BYTES = 64 << 10;
+
+    /**
+     * The greatest length of an extent, with the records of other groups in between. To find an
+     * entry, at most this much has to be read.
+     */
+    private static final int SPAN_BYTES = 1 << 20;
 
     private final TreeMap<Long, Extent> extents = new TreeMap<>();
     private Promise promise = Promise.NONE;
     private Optional<Hole> hole;
     private long released;
+    private boolean isRecorded;
 
-    /** The last extent, as long as the next entry may join it. */
+    private OptionalLong learned = OptionalLong.empty();
+
+    /** By index, the rounds of entries that were accepted again and are not learned yet. */
+    private final TreeMap<Long, Long> rounds = new TreeMap<>();
+
+    /** The newest extent, as long as the next entry may join it. */
     private Extent growing;
+
+    private int growingBytes;
 
     /**
      * @param hole what the group may have lost, if nothing else is known of it
@@ -74,6 +90,22 @@ final class GroupLog {
         return extents.size();
     }
 
+    /** The highest held index in each segment, by the segment's number. */
+    Map<Long, Long> lastIndexesBySegment() {
+        var indexes = new TreeMap<Long, Long>();
+        for (Extent extent : extents.values()) indexes.put(extent.segment.number, extent.last);
+        return indexes;
+    }
+
+    /** Whether a batch has a record of the group. */
+    boolean isRecorded() {
+        return isRecorded;
+    }
+
+    void recorded() {
+        isRecorded = true;
+    }
+
     void promised(Promise given) {
         promise = given;
     }
@@ -91,6 +123,24 @@ final class GroupLog {
         hole = Optional.of(lost);
     }
 
+    /** Up to here the entries are committed; empty if the group's engine does not record that. */
+    OptionalLong learned() {
+        return learned;
+    }
+
+    void learned(long index) {
+        learned = OptionalLong.of(index);
+        rounds.headMap(index, true).clear();
+    }
+
+    void reaccepted(long first, long last, long round) {
+        for (long index = first; index <= last; index++) rounds.put(index, round);
+    }
+
+    Acceptances acceptances() {
+        return new Acceptances(learned.orElse(0), new TreeMap<>(rounds));
+    }
+
     void mended() {
         hole = Optional.empty();
     }
@@ -98,18 +148,21 @@ final class GroupLog {
     /** Adds an entry, which a batch of a segment has between two offsets. */
     void entry(Segment segment, int batchAt, int from, int to, long index) {
         if (index <= released) return;
+        rounds.remove(index);
+        giveWayTo(index);
         if (growing != null
                 && growing.last + 1 == index
                 && growing.segment == segment
-                && to - growing.batchAt <= EXTENT_BYTES) {
+                && growingBytes + to - from <= EXTENT_BYTES
+                && to - growing.batchAt <= SPAN_BYTES) {
+            growingBytes += to - from;
             growing.last = index;
             growing.recordsTo = to;
             return;
         }
-        giveWayTo(index);
-        var extent = new Extent(segment, batchAt, from, to, index, index);
-        add(extent);
-        growing = extents.lastEntry().getValue() == extent ? extent : null;
+        growing = new Extent(segment, batchAt, from, to, index, index);
+        add(growing);
+        growingBytes = to - from;
     }
 
     private void giveWayTo(long index) {
@@ -137,7 +190,12 @@ final class GroupLog {
             switch (record) {
                 case Durable.Truncated(long from) -> requireNotReleased(group, from);
                 case Durable.Rebased(LogId base) -> requireNotReleased(group, base.index() + 1);
-                case Durable.Written _, Durable.Promised _, Durable.Mended _ -> {}
+                case Durable.Written _,
+                        Durable.Promised _,
+                        Durable.Mended _,
+                        Durable.Reaccepted _,
+                        Durable.Learned _,
+                        Durable.Superseded _ -> {}
             }
         }
     }
