@@ -14,6 +14,7 @@ import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
+import io.quorate.adapter.loop.Glimpse;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeReading;
@@ -22,6 +23,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Limits;
@@ -67,6 +69,8 @@ public final class Node implements AutoCloseable {
     private final Hosting hosting;
     private final Commons commons;
     private final HostedGroup first;
+    private final Lookout lookout;
+    private final Glimpse<SwimStatus> liveness;
     private final ExecutorService pool;
     private final GrpcPeers peers;
     private final GrpcServers servers;
@@ -148,7 +152,7 @@ public final class Node implements AutoCloseable {
                                 hosting,
                                 CallMemory.ofProcess(),
                                 pool,
-                                config.storage().snapshotBytesPerSecond(),
+                                storage.budgets().backups(),
                                 Measuring.calls(metrics)),
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
@@ -157,6 +161,7 @@ public final class Node implements AutoCloseable {
         this.commons =
                 new Commons(
                         config,
+                        storage.budgets(),
                         eventLoop,
                         loop,
                         steward,
@@ -175,6 +180,8 @@ public final class Node implements AutoCloseable {
                         GroupId.FIRST,
                         config.consensus().engine(),
                         GroupStorage.first(storage));
+        this.lookout = new Lookout(commons);
+        this.liveness = new Glimpse<>(eventLoop, lookout::status);
         this.ownClient =
                 new OwnClient(
                         consoleLoops,
@@ -220,6 +227,7 @@ public final class Node implements AutoCloseable {
         } catch (IOException refused) {
             throw new CannotStart(refused.getMessage(), refused);
         }
+        lookout.listen();
         isListening = true;
         loop.start(
                 now -> {
@@ -267,6 +275,7 @@ public final class Node implements AutoCloseable {
     private NodeReading reading() {
         return new NodeReading(
                 status(),
+                liveness.get(),
                 loop.mailboxDepth(),
                 loop.refused() + servers.requestsRefused(),
                 servers.connections(),
