@@ -1,0 +1,108 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Hole;
+import io.quorate.core.engine.Promise;
+import io.quorate.core.engine.Recovered;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The acceptor: one promise for all slots, and a vote for each slot that this node has not learned
+ * yet. Both are on the disk before a message tells of them.
+ */
+final class Acceptor {
+
+    /** The votes. The {@link Learner} takes them out as it learns their slots. */
+    final SlotWindow open = new SlotWindow();
+
+    private final StableStorage storage;
+    private final Loyalty loyalty;
+    private Ballot promised;
+    private long promiseTicket;
+
+    Acceptor(StableStorage storage, Loyalty loyalty, Recovered recovered) {
+        this.storage = storage;
+        this.loyalty = loyalty;
+        promised = new Ballot(recovered.promise().round(), recovered.promise().node());
+        // What was lost may have promised any round up to that of the hole, to anybody.
+        long forgotten = recovered.hole().map(Hole::round).orElse(-1L);
+        if (forgotten >= promised.round()) promised = new Ballot(forgotten, Optional.empty());
+        for (Entry value : recovered.tail())
+            open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
+    }
+
+    /** A longer lease than before must be on the disk before the first is granted. */
+    void start() {
+        if (loyalty.grantsLongerLeases()) recordPromise();
+    }
+
+    Ballot promised() {
+        return promised;
+    }
+
+    boolean isPromiseDurable() {
+        return storage.isDurable(promiseTicket);
+    }
+
+    /** Takes part in no lower ballot from now on. */
+    void promise(Ballot ballot) {
+        if (ballot.equals(promised)) return;
+        InvariantViolation.require(
+                Synod.mayPromise(promised, ballot),
+                "%s breaks the promise of %s",
+                ballot,
+                promised);
+        promised = ballot;
+        recordPromise();
+    }
+
+    private void recordPromise() {
+        var promise =
+                new Promise(promised.round(), promised.proposer(), loyalty.longestLeaseNanos());
+        promiseTicket = storage.record(new Durable.Promised(promise));
+    }
+
+    /**
+     * Votes for the values of consecutive slots, in the promised ballot.
+     *
+     * <p>A written value counts as accepted in its origin, until the record after it names the
+     * round. So a held value is never written again: a crash between the two records would lower a
+     * vote on which a choice may rest.
+     */
+    void accept(List<Entry> values) {
+        long round = promised.round();
+        var fresh = new ArrayList<Entry>(values.size());
+        boolean isRoundNews = false;
+        for (Entry value : values) {
+            Optional<Held> held = open.find(value.id());
+            if (held.isEmpty()) fresh.add(value);
+            isRoundNews |= round != (held.isEmpty() ? value.term() : held.get().round());
+        }
+        storage.write(fresh);
+        if (isRoundNews) {
+            Span slots = Span.of(values);
+            storage.record(new Durable.Reaccepted(slots.first(), slots.last(), round));
+        }
+        for (Entry value : values) open.put(new Held(value, round, storage.ticket()));
+    }
+
+    /**
+     * Drops the last votes, if they are of earlier ballots and lie where the promised ballot's
+     * phase 1 found none. No choice can rest on them. In a quiet group, nothing would ever replace
+     * them, and they would keep the whole journal from being cut.
+     */
+    void dropStragglers(long opening) {
+        long from = 0;
+        while (open.last() >= opening
+                && open.at(open.last()).orElseThrow().round() < promised.round()) {
+            from = open.last();
+            open.remove(from);
+        }
+        if (from > 0) storage.record(new Durable.Truncated(from));
+    }
+}

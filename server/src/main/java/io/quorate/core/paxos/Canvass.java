@@ -1,0 +1,124 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.paxos.PaxosMessage.Poll;
+import io.quorate.core.paxos.PaxosMessage.PollReply;
+
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when this node begins a ballot. It first polls the voters, so a node that could not win
+ * disturbs nobody. Random, growing waits end duels between proposers.
+ */
+final class Canvass {
+
+    /** The wait after the first failure is the timeout halved so often. It doubles with each. */
+    private static final int HALVINGS = 2;
+
+    /** The range of the wait after the leader's connection has closed. */
+    private static final long SOON_NANOS_MIN = 5_000_000;
+
+    private static final long SOON_NANOS_MAX = 50_000_000;
+
+    /** Within so many timeouts, the others have tried to replace a leader that has resigned. */
+    private static final int RESIGNED_TIMEOUTS = 4;
+
+    private final Seat seat;
+    private final Learner learner;
+    private final RandomGenerator random;
+
+    /** The voters that would promise, with how far each has learned. */
+    private final TreeMap<NodeId, Long> willing = new TreeMap<>();
+
+    private long deadlineNanos;
+    private String why = "";
+    private long attempt;
+    private int failures;
+
+    Canvass(Roles roles, RandomGenerator random) {
+        seat = roles.seat();
+        learner = roles.learner();
+        this.random = random;
+    }
+
+    /** Leaves the time to another node's ballot. */
+    void standBack() {
+        willing.clear();
+        failures = 0;
+        waitAtLeast(seat.config.timeoutNanos());
+        why = "no leader was heard of";
+    }
+
+    void letOthersFirst() {
+        deadlineNanos = seat.inTimeouts(RESIGNED_TIMEOUTS);
+    }
+
+    void beginSoon(String reason) {
+        why = reason;
+        deadlineNanos = seat.nowNanos() + random.nextLong(SOON_NANOS_MIN, SOON_NANOS_MAX);
+    }
+
+    void beginAtOnce(String reason) {
+        why = reason;
+        deadlineNanos = seat.nowNanos();
+    }
+
+    /** Sets the time after which the current attempt gives way to the next. */
+    void backOff() {
+        waitAtLeast(
+                seat.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
+    }
+
+    /**
+     * A ballot runs, or has come a step further. It writes to disks, so it gets a whole timeout.
+     */
+    void awaitBallot() {
+        willing.clear();
+        waitAtLeast(seat.config.timeoutNanos());
+    }
+
+    private void waitAtLeast(long nanos) {
+        deadlineNanos = seat.nowNanos() + nanos + random.nextLong(nanos);
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    boolean isPolling() {
+        return !willing.isEmpty();
+    }
+
+    /**
+     * @param round the one that the node expects to take
+     */
+    void poll(long round) {
+        seat.note(new Event.CampaignBegan(round, why));
+        attempt++;
+        failures++;
+        backOff();
+        willing.clear();
+        willing.put(seat.self, learner.learned());
+        for (NodeId voter : learner.members().voters()) {
+            if (!voter.equals(seat.self)) seat.send(voter, new Poll(attempt));
+        }
+    }
+
+    void receive(NodeId from, PollReply reply) {
+        boolean counts =
+                isPolling() && reply.attempt() == attempt && learner.quorums().isVoter(from);
+        if (counts && reply.isWilling()) willing.put(from, reply.learned());
+    }
+
+    /** A voter that has learned more counts once this node has caught up, as it does in phase 1. */
+    boolean isWon() {
+        if (!isPolling()) return false;
+        var voters = new TreeSet<>(willing.keySet());
+        voters.removeIf(voter -> willing.get(voter) > learner.learned());
+        return learner.quorums().isQuorum(Purpose.ELECT, voters);
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Phase 2 of one ballot, for many slots at once (the commanders of "Paxos Made Moderately
+ * Complex"). Acceptors take the slots in any order, and each slot may have another quorum.
+ *
+ * <p>A membership is a stop sign. It is proposed only when all slots below it are chosen, and
+ * nothing above it is proposed until it is chosen itself. It takes a write quorum of the old voters
+ * and one of the new. So no lower ballot can pass phase 1 with the new voters, and the ballot that
+ * first proposed the membership may go on without another phase 1.
+ */
+final class Commander {
+
+    private record OwnVotes(long last, long ticket) {}
+
+    final long round;
+    private final Roles roles;
+    private final Learner learner;
+    private final Peers peers;
+
+    /** Values that have their slots, and are not proposed yet. */
+    private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
+
+    private final Unapplied window = new Unapplied();
+    private final ArrayDeque<OwnVotes> writing = new ArrayDeque<>();
+    private Optional<Configuration> stopSign = Optional.empty();
+    private long placed;
+    private long proposed;
+    private long acceptedHere;
+
+    Commander(Roles roles, Peers peers, long round) {
+        this.roles = roles;
+        this.peers = peers;
+        this.round = round;
+        learner = roles.learner();
+        placed = learner.learned();
+        proposed = placed;
+    }
+
+    /** The last slot that has a value in this ballot. */
+    long placed() {
+        return placed;
+    }
+
+    /** The last slot whose value acceptors may get. */
+    long proposed() {
+        return proposed;
+    }
+
+    /** The membership that has a slot and is not chosen yet. */
+    Optional<Configuration> stopSign() {
+        return stopSign;
+    }
+
+    long unappliedBytes() {
+        window.removeThrough(roles.delivery().applied());
+        return window.bytes();
+    }
+
+    /** Takes the value of the slot after {@link #placed}. */
+    void place(Entry value) {
+        placed = value.index();
+        waiting.add(value);
+        window.add(value);
+        if (value.kind() == Entry.Kind.MEMBERSHIP) stopSign = Optional.of(Configuration.of(value));
+    }
+
+    /**
+     * Phase 2a. The node's own acceptor comes first, and its votes are what the others are sent.
+     */
+    void propose() {
+        long last = stopSign.map(this::lastBefore).orElse(placed);
+        if (proposed >= last) return;
+        var values = new ArrayList<Entry>();
+        for (; proposed < last; proposed++) values.add(waiting.remove());
+        roles.acceptor().accept(values);
+        writing.add(new OwnVotes(proposed, roles.storage().ticket()));
+    }
+
+    private long lastBefore(Configuration sign) {
+        return learner.learned() + 1 < sign.slot() ? sign.slot() - 1 : sign.slot();
+    }
+
+    /** Learns the next slots that a quorum has accepted. */
+    void count() {
+        while (!writing.isEmpty() && roles.storage().isDurable(writing.peek().ticket()))
+            acceptedHere = writing.remove().last();
+        while (learner.learned() < proposed) {
+            long slot = learner.learned() + 1;
+            var reaches = new TreeMap<NodeId, Long>();
+            reaches.put(roles.seat().self, acceptedHere);
+            for (Peer peer : peers.all()) reaches.put(peer.id, peer.flights.acceptedFrom(slot));
+            reaches.values().removeIf(last -> last < slot);
+            if (!decide(reaches.keySet())) return;
+            learner.learnAccepted(round, Collections.min(reaches.values()));
+            InvariantViolation.require(
+                    learner.learned() >= slot, "a leader lacks its own vote in slot %d", slot);
+        }
+        if (isAtStopSign()) {
+            stopSign = Optional.empty();
+            peers.followMembers();
+        }
+    }
+
+    /** Whether the votes of these nodes choose the next slot. */
+    boolean decide(Set<NodeId> acceptors) {
+        if (isAtStopSign() && !Synod.isChosen(stopSign.get().quorums(), acceptors)) return false;
+        return Synod.isChosen(learner.quorums(), acceptors);
+    }
+
+    private boolean isAtStopSign() {
+        return stopSign.isPresent() && stopSign.get().slot() == proposed;
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Hands chosen values to the state machine, in order, once they are on this node's disk. */
+final class Delivery {
+
+    /** One apply has at most this many bytes, or a single value. */
+    private static final int APPLY_BYTES_MAX = 4 << 20;
+
+    private final Seat seat;
+    private final Learner learner;
+    private final Unapplied applying = new Unapplied();
+    private LogId last;
+    private long applied;
+    private boolean isStateGivenUp;
+
+    /** The read of the journal that brings the next values; 0 if there is none. */
+    private long fetchTicket;
+
+    Delivery(Seat seat, Learner learner, LogId base) {
+        this.seat = seat;
+        this.learner = learner;
+        last = base;
+        applied = base.index();
+    }
+
+    long applied() {
+        return applied;
+    }
+
+    void applied(long slot) {
+        applied = slot;
+        applying.removeThrough(slot);
+    }
+
+    /** The bytes that wait in the state machine. */
+    long backlogBytes() {
+        return applying.bytes();
+    }
+
+    boolean isBehind() {
+        return backlogBytes() > seat.withinShare(seat.bounds.backlogBytesMax());
+    }
+
+    /** Nothing is applied until a snapshot comes. The node goes on accepting and learning. */
+    void stateGivenUp() {
+        isStateGivenUp = true;
+        fetchTicket = 0;
+        applying.removeThrough(last.index());
+    }
+
+    void snapshotInstalled(LogId base) {
+        if (isStateGivenUp || base.index() > last.index()) last = base;
+        isStateGivenUp = false;
+        fetchTicket = 0;
+        applied(base.index());
+    }
+
+    void turnEnds() {
+        while (hasWork()) {
+            long next = last.index() + 1;
+            if (isNextInMemory())
+                deliver(learner.chosen.values(next, learner.written(), APPLY_BYTES_MAX));
+            else
+                fetchTicket =
+                        seat.fetch(
+                                next, learner.written(), (int) seat.withinShare(APPLY_BYTES_MAX));
+        }
+        learner.trim(last.index());
+    }
+
+    void arm(Alarm alarm) {
+        if (hasWork()) alarm.atOnce();
+    }
+
+    private boolean hasWork() {
+        if (isStateGivenUp || fetchTicket != 0 || last.index() >= learner.written()) return false;
+        return isNextInMemory() ? !isBehind() : applied == last.index();
+    }
+
+    private boolean isNextInMemory() {
+        return learner.chosen.first() <= last.index() + 1;
+    }
+
+    void fetched(long ticket, List<Entry> values) {
+        if (ticket != fetchTicket) return;
+        fetchTicket = 0;
+        InvariantViolation.require(
+                !values.isEmpty(), "the journal lacks the learned slot after %s", last);
+        deliver(values);
+    }
+
+    private void deliver(List<Entry> values) {
+        var entries = new ArrayList<Entry>(values.size());
+        for (Entry value : values) {
+            Entry entry = Filler.unlessInOrder(last, value);
+            entries.add(entry);
+            applying.add(entry);
+            last = entry.id();
+        }
+        seat.emit(new Effect.Apply(entries));
+    }
+}

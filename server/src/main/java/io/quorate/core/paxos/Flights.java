@@ -1,0 +1,108 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.paxos.PaxosMessage.Accepted;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The values on their way to one acceptor, and those that it has accepted in this ballot. */
+final class Flights {
+
+    private record Flight(Span slots, int bytes, boolean isRepeated) {}
+
+    private final Seat seat;
+    private final Spans accepted = new Spans();
+
+    /** In the order in which they left. */
+    private final List<Flight> flying = new ArrayList<>();
+
+    private final ArrayDeque<Span> lost = new ArrayDeque<>();
+    private long sent;
+    private long bytes;
+    private long timeoutAtNanos;
+
+    Flights(Seat seat) {
+        this.seat = seat;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** The last slot up to which it has accepted all from this one on. */
+    long acceptedFrom(long slot) {
+        return accepted.reachFrom(slot);
+    }
+
+    /** Takes an answer. A flight that a later one has overtaken counts as lost, once. */
+    void answered(Accepted answer) {
+        for (Span span : answer.slots())
+            accepted.add(Math.max(1, span.first()), Math.min(span.last(), sent));
+        boolean isOvertaken = false;
+        for (int i = flying.size() - 1; i >= 0; i--) {
+            Flight flight = flying.get(i);
+            long unlearned = Math.max(flight.slots().first(), answer.learned() + 1);
+            if (accepted.reachFrom(unlearned) >= flight.slots().last()) {
+                isOvertaken = true;
+                restartTimer();
+            } else if (isOvertaken && !flight.isRepeated()) {
+                lost.addFirst(flight.slots());
+            } else {
+                continue;
+            }
+            bytes -= flying.remove(i).bytes();
+        }
+    }
+
+    void loseAll() {
+        for (Flight flight : flying) lost.add(flight.slots());
+        flying.clear();
+        bytes = 0;
+    }
+
+    /** Forgets the acceptances of chosen slots, and notices flights that have taken too long. */
+    void look(long chosen) {
+        accepted.forgetThrough(chosen);
+        if (seat.hasCome(timeoutAtNanos)) loseAll();
+    }
+
+    /**
+     * The next values to send, lost ones first; none if nothing may leave. A slot that is chosen
+     * meanwhile is left out: the acceptor asks for it at its own pace.
+     */
+    List<Entry> depart(SlotWindow open, long chosen, long proposed) {
+        while (!lost.isEmpty()) {
+            Span again = lost.remove();
+            List<Entry> values =
+                    open.values(Math.max(again.first(), chosen + 1), again.last(), Long.MAX_VALUE);
+            if (!values.isEmpty()) return fly(values);
+        }
+        long next = Math.max(sent, chosen) + 1;
+        long room = Math.min(seat.bounds.flightBytesMax(), seat.memory.inflight().room());
+        if (next > proposed || bytes >= room || flying.size() >= seat.bounds.flightsMax())
+            return List.of();
+        return fly(open.values(next, proposed, Math.min(room, seat.bounds.messageBytesMax())));
+    }
+
+    private List<Entry> fly(List<Entry> values) {
+        if (flying.isEmpty()) restartTimer();
+        Span slots = Span.of(values);
+        int size = 0;
+        for (Entry value : values) size += value.bytes();
+        flying.add(new Flight(slots, size, slots.last() <= sent));
+        bytes += size;
+        sent = Math.max(sent, slots.last());
+        return values;
+    }
+
+    private void restartTimer() {
+        timeoutAtNanos = seat.nowNanos() + PaxosConfig.RETRANSMIT_NANOS;
+    }
+
+    void arm(Alarm alarm) {
+        if (!flying.isEmpty()) alarm.at(timeoutAtNanos);
+    }
+}

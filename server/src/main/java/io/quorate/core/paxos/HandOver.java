@@ -1,0 +1,130 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.Refusal.UnfitChange;
+import io.quorate.core.engine.Refusal.UnfitChange.Problem;
+
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Passes the leadership on. The leader takes no more commands, waits a little until its callers
+ * have their answers, and tells the heir to begin a ballot. The heir may lack the newest values,
+ * which phase 1 brings it. After a timeout the leader goes on as before.
+ */
+final class HandOver {
+
+    /** The part of a timeout for which the leader waits until its commands are applied. */
+    private static final int APPLY_PART = 4;
+
+    private enum Stage {
+        NONE,
+        DRAINING,
+        TOLD,
+        STEPPED_DOWN
+    }
+
+    private final Roles roles;
+    private final Seat seat;
+    private Stage stage = Stage.NONE;
+    private Optional<Peer> heir = Optional.empty();
+    private long request;
+    private long learnedAtBegin;
+    private long drainUntilNanos;
+    private long deadlineNanos;
+
+    HandOver(Roles roles) {
+        this.roles = roles;
+        seat = roles.seat();
+    }
+
+    /** The node that this one hands over to, as long as it still leads. */
+    Optional<NodeId> heir() {
+        return heir.map(peer -> peer.id);
+    }
+
+    void begin(Leadership leadership, long asked, Optional<NodeId> wanted) {
+        Optional<NodeId> to = wanted.or(() -> bestHeir(leadership).map(peer -> peer.id));
+        Optional<Refusal> refusal = whyNot(to);
+        if (refusal.isPresent()) {
+            seat.emit(new Effect.RefuseRequest(asked, refusal.get()));
+        } else if (to.get().equals(seat.self)) {
+            seat.emit(new Effect.Transferred(asked, seat.self));
+        } else {
+            stage = Stage.DRAINING;
+            heir = leadership.peers.find(to.get());
+            request = asked;
+            learnedAtBegin = roles.learner().learned();
+            drainUntilNanos = seat.nowNanos() + seat.config.timeoutNanos() / APPLY_PART;
+            deadlineNanos = seat.inTimeouts(1);
+            seat.note(new Event.HandOverBegan(leadership.commander.round, to.get()));
+        }
+    }
+
+    private Optional<Refusal> whyNot(Optional<NodeId> to) {
+        if (stage != Stage.NONE) return Optional.of(new Refusal.ChangeInProgress());
+        if (to.isEmpty()) return Optional.of(new Refusal.NotHandedOver(Optional.of(seat.self)));
+        Membership quorums = roles.learner().quorums();
+        if (quorums.isVoter(to.get())) return Optional.empty();
+        Problem problem = quorums.isLearner(to.get()) ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER;
+        return Optional.of(new UnfitChange(problem, to));
+    }
+
+    /**
+     * The lasting voter that is up and has learned most. Among equals it is the next in the order
+     * of ids, so a leadership that nobody can use passes through all.
+     */
+    Optional<Peer> bestHeir(Leadership leadership) {
+        Members members = roles.learner().members();
+        return leadership.peers.all().stream()
+                .filter(peer -> members.voters().contains(peer.id) && peer.isHeard())
+                .filter(peer -> members.nextVoters().contains(peer.id))
+                .min(
+                        Comparator.comparingLong(Peer::learned)
+                                .reversed()
+                                .thenComparing(peer -> peer.id.compareTo(seat.self) < 0)
+                                .thenComparing(peer -> peer.id));
+    }
+
+    /** An heir that is far behind is not told, because nobody would lead while it catches up. */
+    void tellWhenDue(Leadership leadership) {
+        if (stage != Stage.DRAINING || heir.orElseThrow().learned() < learnedAtBegin) return;
+        boolean isDrained = roles.delivery().applied() == leadership.commander.placed();
+        if (!isDrained && !seat.hasCome(drainUntilNanos)) return;
+        stage = Stage.TOLD;
+        leadership.bequeath(heir.get());
+    }
+
+    void leadershipEnded() {
+        if (heir.isEmpty()) return;
+        heir = Optional.empty();
+        stage = Stage.STEPPED_DOWN;
+        deadlineNanos = seat.inTimeouts(2);
+    }
+
+    void leaderKnown(NodeId leader) {
+        if (stage != Stage.STEPPED_DOWN) return;
+        stage = Stage.NONE;
+        seat.emit(new Effect.Transferred(request, leader));
+    }
+
+    void tick(Optional<NodeId> leader) {
+        if (stage == Stage.NONE || !seat.hasCome(deadlineNanos)) return;
+        long round = roles.acceptor().promised().round();
+        heir().ifPresent(to -> seat.note(new Event.HandOverFailed(round, to)));
+        heir = Optional.empty();
+        stage = Stage.NONE;
+        seat.emit(new Effect.RefuseRequest(request, new Refusal.NotHandedOver(leader)));
+    }
+
+    void arm(Alarm alarm) {
+        if (stage != Stage.NONE) alarm.at(deadlineNanos);
+        if (stage == Stage.DRAINING) alarm.ifAhead(drainUntilNanos);
+    }
+}

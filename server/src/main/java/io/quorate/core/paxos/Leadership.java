@@ -1,0 +1,182 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Proposal;
+import io.quorate.core.paxos.PaxosMessage.Accept;
+import io.quorate.core.paxos.PaxosMessage.Accepted;
+import io.quorate.core.paxos.PaxosMessage.TakeOver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op, its
+ * opening, and then commands. If phase 1 found a membership, the ballot has no opening. It only
+ * gets that membership chosen, and the new members decide about the next ballot.
+ */
+final class Leadership {
+
+    /** A leader waits this many timeouts for its own disk. */
+    private static final int DISK_TIMEOUTS = 2;
+
+    /** How long a ballot without an opening may keep the others from leading. */
+    private static final int FINISHING_TIMEOUTS = 16;
+
+    final Peers peers;
+    final Commander commander;
+    final MasterLease lease;
+    final ReadRounds reads;
+    final Reconfiguration reconfiguration;
+    private final Roles roles;
+    private final Seat seat;
+    private final Learner learner;
+    private final long opening;
+    private final long finishByNanos;
+
+    Leadership(Roles roles, long round, List<Entry> found) {
+        this.roles = roles;
+        seat = roles.seat();
+        learner = roles.learner();
+        peers = new Peers(roles);
+        commander = new Commander(roles, peers, round);
+        lease = new MasterLease(seat, peers);
+        reads = new ReadRounds(roles, peers, lease);
+        reconfiguration = new Reconfiguration(roles, peers, commander);
+        finishByNanos = seat.inTimeouts(FINISHING_TIMEOUTS);
+        found.forEach(commander::place);
+        opening = commander.stopSign().isPresent() ? 0 : commander.placed() + 1;
+        if (isOpen()) commander.place(Entry.noOp(round, opening));
+    }
+
+    /** Whether the ballot takes commands. */
+    boolean isOpen() {
+        return opening > 0;
+    }
+
+    /** Whether the leader has learned all that earlier ballots may have chosen. */
+    boolean hasBegun() {
+        return isOpen() && learner.learned() >= opening;
+    }
+
+    /** Whether a ballot without an opening has done its work. */
+    boolean isFinished() {
+        return !isOpen() && commander.stopSign().isEmpty();
+    }
+
+    /** Whether the node's own removal has a slot, so that it would not see later slots chosen. */
+    boolean isLeaving() {
+        return !commander.stopSign().orElse(learner.configuration()).letsLead(seat.self);
+    }
+
+    /** Gives commands their slots. Returns those from the first on for which there was no room. */
+    List<Proposal> take(List<Proposal> proposals) {
+        var first = new LogId(commander.round, commander.placed() + 1);
+        var requests = new ArrayList<Long>(proposals.size());
+        for (Proposal proposal : proposals) {
+            if (!hasRoomFor(proposal.command().size())) break;
+            commander.place(
+                    Entry.command(commander.round, commander.placed() + 1, proposal.command()));
+            requests.add(proposal.request());
+        }
+        if (!requests.isEmpty()) seat.emit(new Effect.Accepted(first, requests));
+        return proposals.subList(requests.size(), proposals.size());
+    }
+
+    private boolean hasRoomFor(int bytes) {
+        return bytes <= PaxosConfig.VALUE_BYTES_MAX
+                && commander.unappliedBytes() + bytes
+                        <= seat.withinShare(seat.bounds.windowBytesMax())
+                && commander.placed() - roles.delivery().applied() < seat.bounds.windowSlotsMax();
+    }
+
+    void receive(NodeId from, Accepted answer) {
+        Optional<Peer> peer = peers.find(from);
+        if (peer.isEmpty() || answer.round() != commander.round) return;
+        peer.get().answered(answer, learner.learned());
+        lease.answered(peer.get(), answer);
+    }
+
+    /**
+     * Whether this ballot may go on after the node has learned a value from another. Its acceptors
+     * take its votes for chosen up to what it has learned, so it must have proposed that value.
+     */
+    boolean agreesWith(Entry chosen) {
+        return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
+    }
+
+    /** Why the others would do better with another leader. */
+    Optional<String> whyUnfit() {
+        if (!commander.decide(peers.selfAnd(Peer::isHeard)))
+            return Optional.of("no quorum answers");
+        if (roles.storage().isStalledFor(DISK_TIMEOUTS))
+            return Optional.of("its disk does not answer");
+        if (!isOpen() && seat.hasCome(finishByNanos)) return Optional.of("no quorum accepts");
+        return Optional.empty();
+    }
+
+    /** Proposes what may be proposed, and tells each peer what is due. */
+    void speak() {
+        commander.propose();
+        if (hasBegun()) reads.turnEnds();
+        peers.endFarewells();
+        long keptByAll = roles.bookmark().kept();
+        long flyingBytes = 0;
+        for (Peer peer : peers.all()) {
+            speakTo(peer);
+            keptByAll = Math.min(keptByAll, peer.kept());
+            flyingBytes = Math.max(flyingBytes, peer.flights.bytes());
+        }
+        learner.keptByAll(keptByAll);
+        seat.memory.inflight().hold(flyingBytes);
+    }
+
+    /** A peer that does not answer gets only heartbeats, so that nothing piles up for it. */
+    private void speakTo(Peer peer) {
+        peer.flights.look(learner.learned());
+        while (peer.isHeard()) {
+            List<Entry> values =
+                    peer.flights.depart(
+                            roles.acceptor().open, learner.learned(), commander.proposed());
+            if (values.isEmpty()) break;
+            tell(peer, values);
+        }
+        if (peer.isHeartbeatDue(learner, reads.lastRound())) tell(peer, List.of());
+    }
+
+    private void tell(Peer peer, List<Entry> values) {
+        peer.tell(
+                new Accept(
+                        commander.round,
+                        values,
+                        learner.learned(),
+                        opening,
+                        reads.lastRound(),
+                        learner.keptByAll()));
+    }
+
+    /** Lets a peer begin a ballot that no acceptor ignores. */
+    void bequeath(Peer heir) {
+        lease.giveUp();
+        tell(heir, List.of());
+        seat.send(heir.id, new TakeOver(commander.round));
+    }
+
+    void arm(Alarm alarm) {
+        alarm.at(seat.beatAfter(seat.nowNanos()));
+        for (Peer peer : peers.all()) peer.arm(alarm, learner.learned());
+    }
+
+    void end(String why) {
+        seat.memory.inflight().hold(0);
+        if (!isOpen()) return;
+        seat.note(new Event.SteppedDown(commander.round, why));
+        reads.end();
+        seat.emit(new Effect.LeadershipEnded());
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+import io.quorate.core.engine.Recovered;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The learner: it knows the chosen value of every slot up to one, and so the membership that
+ * decides the next. The newest values are in memory, and older ones in the journal.
+ */
+final class Learner {
+
+    /** The newest chosen values, without a gap. */
+    final SlotWindow chosen = new SlotWindow();
+
+    private final Seat seat;
+    private final StableStorage storage;
+    private final SlotWindow open;
+    private Configuration configuration;
+    private long learned;
+    private long written;
+    private long superseded;
+    private long keptByAll;
+
+    Learner(Seat seat, StableStorage storage, SlotWindow open, Recovered recovered) {
+        this.seat = seat;
+        this.storage = storage;
+        this.open = open;
+        long base = recovered.base().index();
+        learned = Math.max(base, recovered.acceptances().learned());
+        written = learned;
+        configuration = new Configuration(base, recovered.members());
+        for (Entry value : recovered.skipped().memberships())
+            configuration = Configuration.of(value);
+        while (open.first() <= learned) move(open.at(open.first()).orElseThrow());
+        // The state may come from a snapshot that the journal has not heard of.
+        if (recovered.acceptances().learned() < base) supersede(base);
+    }
+
+    /** All slots up to this one are chosen, and their values are here. */
+    long learned() {
+        return learned;
+    }
+
+    /** Up to this slot, a crash leaves the chosen values. */
+    long written() {
+        while (written < learned
+                && storage.isDurable(chosen.at(written + 1).orElseThrow().ticket())) written++;
+        return written;
+    }
+
+    /** Up to this slot, the journal may hold other values than the chosen ones. */
+    long superseded() {
+        return superseded;
+    }
+
+    Configuration configuration() {
+        return configuration;
+    }
+
+    Members members() {
+        return configuration.members();
+    }
+
+    Membership quorums() {
+        return configuration.quorums();
+    }
+
+    /**
+     * Learns the next slots up to a last one, as long as this node has accepted them in a round.
+     */
+    void learnAccepted(long round, long last) {
+        while (learned < last) {
+            Optional<Held> next = open.at(learned + 1);
+            if (next.isEmpty() || next.get().round() != round) return;
+            learn(next.get());
+        }
+    }
+
+    /** Learns the chosen values of the next slots, whatever this node has accepted there. */
+    void learnValues(List<Entry> values) {
+        storage.write(values.stream().filter(value -> open.find(value.id()).isEmpty()).toList());
+        for (Entry value : values) learn(new Held(value, value.term(), storage.ticket()));
+    }
+
+    private void learn(Held next) {
+        learned++;
+        move(next);
+        if (configuration.slot() == learned)
+            seat.note(new Event.MembersChanged(learned, members()));
+    }
+
+    private void move(Held held) {
+        open.removeThrough(held.value().index());
+        chosen.put(held);
+        if (held.value().kind() == Entry.Kind.MEMBERSHIP)
+            configuration = Configuration.of(held.value());
+    }
+
+    /**
+     * Learns all slots up to the end of a snapshot. Votes above it stay: choices may rest on them.
+     *
+     * @param members empty if the group still has its first ones
+     */
+    void learnSnapshot(long base, Members members) {
+        learned = base;
+        written = base;
+        open.removeThrough(base);
+        chosen.removeThrough(base);
+        supersede(base);
+        if (members.isEmpty() || members.equals(members())) return;
+        configuration = new Configuration(base, members);
+        seat.note(new Event.MembersChanged(base, members));
+    }
+
+    private void supersede(long base) {
+        superseded = base;
+        storage.record(new Durable.Superseded(base));
+    }
+
+    /** No member will ask for the slots up to this one again. */
+    long keptByAll() {
+        return keptByAll;
+    }
+
+    void keptByAll(long slot) {
+        if (Math.min(slot, learned) <= keptByAll) return;
+        keptByAll = Math.min(slot, learned);
+        seat.emit(new Effect.Released(keptByAll));
+    }
+
+    /** Leaves values to the journal that nobody needs any more, or for which there is no room. */
+    void trim(long delivered) {
+        long last = written();
+        chosen.removeThrough(Math.min(last, Math.min(delivered, keptByAll)));
+        seat.memory.cached().hold(chosen.bytes());
+        long bytesMax = Math.min(seat.bounds.cacheBytesMax(), seat.memory.cached().mayKeep());
+        while (chosen.bytes() > bytesMax && chosen.first() <= last) chosen.remove(chosen.first());
+        seat.memory.cached().hold(chosen.bytes());
+    }
+}

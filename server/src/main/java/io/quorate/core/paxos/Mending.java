@@ -1,0 +1,59 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Hole;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Recovered;
+
+import java.util.Optional;
+
+/**
+ * An acceptor whose journal lost records. It may have forgotten votes, so it answers no prepare. It
+ * accepts only in ballots above the hole's round, in which it cannot have promised anything.
+ *
+ * <p>The leader of such a ballot ran phase 1 without this node, so every choice that rests on a
+ * lost vote lies below its opening. The node is whole once it has learned all slots up to there. To
+ * accept a later slot is not enough, because that says nothing of the slots before it.
+ */
+final class Mending {
+
+    private final Seat seat;
+    private final StableStorage storage;
+    private final Bookmark bookmark;
+    private Optional<Hole> hole;
+    private LogId reached;
+
+    /** The write that ends the mending; 0 until it is made. */
+    private long ticket;
+
+    Mending(Seat seat, StableStorage storage, Bookmark bookmark, Recovered recovered) {
+        this.seat = seat;
+        this.storage = storage;
+        this.bookmark = bookmark;
+        hole = recovered.hole();
+        reached = recovered.tail().isEmpty() ? recovered.base() : recovered.tail().getLast().id();
+    }
+
+    void start() {
+        hole.ifPresent(lost -> seat.note(new Event.HoleFound(lost.round(), reached)));
+    }
+
+    boolean isUnderWay() {
+        return hole.isPresent();
+    }
+
+    /** The node has learned all slots up to the opening of the leader that it follows. */
+    void learnedThrough(LogId opening) {
+        if (hole.isEmpty() || ticket != 0) return;
+        reached = opening;
+        bookmark.record();
+        ticket = storage.record(new Durable.Mended());
+    }
+
+    void persisted() {
+        if (hole.isEmpty() || ticket == 0 || !storage.isDurable(ticket)) return;
+        hole = Optional.empty();
+        seat.note(new Event.Mended(reached));
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+
+import java.util.Collections;
+import java.util.Optional;
+
+/** Where a node stands, in terms that fit every engine. */
+final class PaxosBearings implements Bearings {
+
+    private final Roles roles;
+    private final Proposer proposer;
+    private final Following following;
+    private EngineStatus.Role reportedRole;
+    private Optional<NodeId> reportedLeader = Optional.empty();
+
+    PaxosBearings(Roles roles, Proposer proposer, Following following) {
+        this.roles = roles;
+        this.proposer = proposer;
+        this.following = following;
+        reportedRole = role();
+    }
+
+    @Override
+    public EngineStatus.Role role() {
+        if (proposer.leading().isPresent()) return EngineStatus.Role.LEADER;
+        if (!proposer.isIdle()) return EngineStatus.Role.CANDIDATE;
+        if (roles.mending().isUnderWay()) return EngineStatus.Role.MENDING;
+        Membership quorums = roles.learner().quorums();
+        if (quorums.isVoter(roles.seat().self)) return EngineStatus.Role.FOLLOWER;
+        return quorums.isLearner(roles.seat().self)
+                ? EngineStatus.Role.LEARNER
+                : EngineStatus.Role.OUTSIDER;
+    }
+
+    @Override
+    public long round() {
+        return roles.acceptor().promised().round();
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return proposer.leader();
+    }
+
+    @Override
+    public long commitIndex() {
+        return roles.learner().learned();
+    }
+
+    @Override
+    public long lastIndex() {
+        Optional<Leadership> leading = proposer.leading();
+        return leading.isPresent()
+                ? leading.get().commander.placed()
+                : Math.max(commitIndex(), following.lastAccepted());
+    }
+
+    @Override
+    public Members members() {
+        return roles.learner().members();
+    }
+
+    EngineStatus copy() {
+        return new EngineStatus(
+                role(),
+                round(),
+                leader(),
+                commitIndex(),
+                lastIndex(),
+                proposer.leading()
+                        .map(it -> it.peers.learned())
+                        .orElse(Collections.emptySortedMap()),
+                members(),
+                roles.learner().configuration().slot());
+    }
+
+    /** Tells the operator of a new role or leader. */
+    void reportChanges() {
+        if (role() != reportedRole) {
+            reportedRole = role();
+            roles.seat().note(new Event.RoleChanged(reportedRole, round()));
+        }
+        if (!leader().equals(reportedLeader)) {
+            reportedLeader = leader();
+            roles.seat().note(new Event.LeaderChanged(round(), reportedLeader));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.core.paxos;
+
+/**
+ * Times and limits of a Paxos engine. Times are in nanoseconds.
+ *
+ * @param timeoutNanos T: a node waits for its leader between T and 2 T; a leader that hears from no
+ *     quorum for T steps down; an acceptor that has heard from a leader ignores other proposers for
+ *     T
+ * @param heartbeatNanos the longest time in which a leader sends a member nothing
+ * @param leaseNanos for how long each answer to a leader promises to ignore other proposers,
+ *     whatever happens; 0 for no leases
+ */
+public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNanos, Bounds bounds) {
+
+    /**
+     * Limits on what an engine holds and sends. A single value may exceed a limit on sending.
+     *
+     * @param flightsMax messages with values on their way to one member
+     * @param flightBytesMax their bytes
+     * @param messageBytesMax bytes of values in one message
+     * @param windowBytesMax bytes that a leader has taken and not applied; beyond it, it refuses
+     *     commands
+     * @param windowSlotsMax the same, counted in slots
+     * @param cacheBytesMax bytes of chosen values that stay in memory for members that lag
+     * @param readsWaitingMax reads that wait for a slot number
+     */
+    public record Bounds(
+            int flightsMax,
+            int flightBytesMax,
+            int messageBytesMax,
+            long windowBytesMax,
+            long windowSlotsMax,
+            long cacheBytesMax,
+            int readsWaitingMax) {
+
+        /** For a cluster in one local network. */
+        public static final Bounds DEFAULTS =
+                new Bounds(64, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
+
+        /**
+         * What an acceptor holds for its open slots, for its disk, and for its state machine, each.
+         */
+        long backlogBytesMax() {
+            return 2 * windowBytesMax;
+        }
+    }
+
+    /** Leases are safe while no member's clock strays further from the true rate than this. */
+    static final int DRIFT_PERCENT = 5;
+
+    /** Values are sent again if none is acknowledged for this long. */
+    static final long RETRANSMIT_NANOS = 200_000_000;
+
+    /** The largest command, which fits into a message and into a batch of the journal. */
+    static final int VALUE_BYTES_MAX = 3 << 20;
+
+    /** How far beyond its learned slots a node accepts. This bounds the work of phase 1. */
+    static final int AHEAD_SLOTS_MAX = 1 << 18;
+
+    /**
+     * @throws IllegalArgumentException if the times cannot work
+     */
+    public PaxosConfig {
+        if (heartbeatNanos <= 0 || timeoutNanos < 2 * heartbeatNanos)
+            throw new IllegalArgumentException("the timeout is at least two heartbeats");
+        if (leaseNanos < 0 || leaseNanos > timeoutNanos)
+            throw new IllegalArgumentException("a lease is no longer than the timeout");
+    }
+}

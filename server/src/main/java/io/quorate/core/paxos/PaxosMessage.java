@@ -1,0 +1,144 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.PeerMessage;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The messages of Multi-Paxos. A ballot travels as its round, because its proposer is the sender or
+ * the receiver. {@code learned} is the slot up to which the sender knows all chosen values.
+ */
+public sealed interface PaxosMessage extends PeerMessage {
+
+    /** An upper estimate of a message's size beside its lists, in bytes. */
+    int OVERHEAD_BYTES = 64;
+
+    @Override
+    default int bytes() {
+        return OVERHEAD_BYTES;
+    }
+
+    private static int bytesWith(List<Entry> values) {
+        int bytes = OVERHEAD_BYTES;
+        for (Entry value : values) bytes += value.bytes();
+        return bytes;
+    }
+
+    /** Asks whether the receiver would promise the sender a ballot. It changes nothing. */
+    record Poll(long attempt) implements PaxosMessage {}
+
+    /** The answer to a {@link Poll}, with the round that a ballot has to exceed. */
+    record PollReply(long attempt, boolean isWilling, long promised, long learned)
+            implements PaxosMessage {}
+
+    /**
+     * Phase 1a, for all slots at once.
+     *
+     * @param from the first slot that the answer is to report on
+     * @param inherits the round whose leader has handed over to the sender; 0 if none has
+     */
+    record Prepare(long round, long from, long inherits) implements PaxosMessage {}
+
+    /**
+     * Phase 1b, or one piece of it. It says nothing of learned slots, but that they are chosen.
+     *
+     * @param runs the sender's votes from the slot {@code from} on, ascending
+     * @param hasMore whether the sender has votes beyond the last run
+     */
+    record Promise(long round, long from, long learned, List<Run> runs, boolean hasMore)
+            implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES + Run.BYTES * runs.size();
+        }
+
+        @Override
+        public boolean replaces(PeerMessage earlier) {
+            return equals(earlier);
+        }
+    }
+
+    /**
+     * Phase 2a; without values it is a heartbeat.
+     *
+     * @param values of consecutive slots
+     * @param learned up to here, whatever was accepted in this ballot is chosen
+     * @param opening the first slot above all that phase 1 found; 0 if phase 1 found a membership
+     * @param readRound the latest round of read confirmation begun in this ballot; 0 if none
+     * @param keptByAll every member has durably learned the slots up to this one
+     */
+    record Accept(
+            long round,
+            List<Entry> values,
+            long learned,
+            long opening,
+            long readRound,
+            long keptByAll)
+            implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return bytesWith(values);
+        }
+    }
+
+    /**
+     * Phase 2b. It repeats earlier acceptances, so the next answer makes up for a lost one.
+     *
+     * @param slots durably accepted in this ballot; learned ones may be missing
+     * @param kept up to here the sender knows the chosen values even after a crash
+     * @param leaseNanos for how long, from the answered read round, it ignores other proposers
+     */
+    record Accepted(
+            long round, List<Span> slots, long learned, long kept, long readRound, long leaseNanos)
+            implements PaxosMessage {
+
+        /** The most spans in one answer: one for each message that may be on its way. */
+        static final int SPANS_MAX = 64;
+
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES + Run.BYTES * slots.size();
+        }
+
+        @Override
+        public boolean replaces(PeerMessage earlier) {
+            return earlier instanceof Accepted before && before.round == round;
+        }
+    }
+
+    /** The sender takes no part in a round, because of the round that it has promised. */
+    record Refused(long round, long promised) implements PaxosMessage {}
+
+    /** Asks for the values of slots. */
+    record Want(Span slots) implements PaxosMessage {}
+
+    /**
+     * The answer to a {@link Want}.
+     *
+     * @param values of consecutive slots, from the first wanted. Those up to {@code learned} are
+     *     chosen, and the others only accepted
+     */
+    record Values(long learned, List<Entry> values) implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return bytesWith(values);
+        }
+    }
+
+    /** Asks the leader up to which slot a state must be applied to serve a read. */
+    record ReadIndex(long context) implements PaxosMessage {}
+
+    /** The answer to a {@link ReadIndex}; without a slot if no leader could confirm one. */
+    record ReadIndexReply(long context, OptionalLong slot) implements PaxosMessage {}
+
+    /** The leader of a round wants the receiver to begin a ballot at once. */
+    record TakeOver(long round) implements PaxosMessage {}
+
+    /** The sender knows that the receiver was removed from the group, for good. */
+    record Removed() implements PaxosMessage {}
+}

@@ -1,0 +1,131 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.Target;
+import io.quorate.core.vote.Quorums;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A leader's changes of the membership. New voters first catch up as learners. Then one value
+ * switches the voters, and leaves the old ones as learners. A last one lets those go. The members
+ * say how far a change is, so the next leader continues it.
+ *
+ * <p>Each step waits until a write quorum has durably learned the one before. From then on every
+ * phase 1 meets a node that knows of it, so the voters before it are never needed again.
+ */
+final class Reconfiguration {
+
+    private record Asked(long request, Target target) {}
+
+    private final Roles roles;
+    private final Seat seat;
+    private final Learner learner;
+    private final Peers peers;
+    private final Commander commander;
+
+    /** The request that waits for its first step. */
+    private Optional<Asked> asked = Optional.empty();
+
+    /** The answer that waits until that step is chosen. */
+    private Optional<Effect.Reconfigured> answer = Optional.empty();
+
+    Reconfiguration(Roles roles, Peers peers, Commander commander) {
+        this.roles = roles;
+        this.peers = peers;
+        this.commander = commander;
+        seat = roles.seat();
+        learner = roles.learner();
+    }
+
+    void ask(long request, Target target) {
+        Configuration next = commander.stopSign().orElse(learner.configuration());
+        boolean isBusy =
+                asked.isPresent()
+                        || answer.isPresent()
+                        || next.isSwitched()
+                        || next.members().phase() != learner.members().phase();
+        Optional<Refusal> refusal =
+                isBusy ? Optional.of(new Refusal.ChangeInProgress()) : whyNot(target);
+        if (refusal.isPresent()) seat.emit(new Effect.RefuseRequest(request, refusal.get()));
+        else asked = Optional.of(new Asked(request, target));
+    }
+
+    private Optional<Refusal> whyNot(Target target) {
+        Optional<Refusal> unfit = target.whyNotFrom(learner.members());
+        if (unfit.isPresent()) return unfit;
+        Members begun = learner.members().towards(target);
+        boolean keepsQuorum = couldElect(firstStep(begun)) && couldElect(begun.settled());
+        return keepsQuorum ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
+    }
+
+    /** Whether a quorum for phase 1 is up. New nodes count as up, because nothing else is known. */
+    private boolean couldElect(Members members) {
+        var up = new TreeSet<>(members.ids());
+        up.removeAll(peers.where(peer -> !peer.isHeard()));
+        return Quorums.of(members).isQuorum(Purpose.ELECT, up);
+    }
+
+    /** Answers the caller whose step is chosen. */
+    void answerIfChosen() {
+        if (commander.stopSign().isPresent()) return;
+        answer.ifPresent(seat::emit);
+        answer = Optional.empty();
+    }
+
+    /** Takes the next step, if there is one and the last is safe. */
+    void advance() {
+        if (commander.stopSign().isPresent()) return;
+        Optional<Members> next = nextStep(learner.members());
+        if (next.isEmpty() || !isLastStepKept()) return;
+        commander.place(next.get().entry(commander.round, commander.placed() + 1));
+        answer = asked.map(it -> new Effect.Reconfigured(it.request(), commander.placed()));
+        asked = Optional.empty();
+    }
+
+    private boolean isLastStepKept() {
+        long slot = learner.configuration().slot();
+        Set<NodeId> keepers = peers.where(peer -> peer.kept() >= slot);
+        if (roles.bookmark().kept() >= slot) keepers.add(seat.self);
+        return learner.quorums().isQuorum(Purpose.COMMIT, keepers);
+    }
+
+    private Optional<Members> nextStep(Members now) {
+        if (asked.isPresent()) return Optional.of(firstStep(now.towards(asked.get().target())));
+        if (learner.configuration().isSwitched()) return Optional.of(now.settled());
+        Members known = now.withIncarnations(roles.incarnations().all());
+        if (!known.equals(now)) return Optional.of(known);
+        boolean isReady = now.isChanging() && haveCaughtUp(now) && couldElect(now.settled());
+        return isReady ? Optional.of(switched(now)) : Optional.empty();
+    }
+
+    private boolean haveCaughtUp(Members members) {
+        Set<NodeId> ready = peers.selfAnd(Peer::keepsUp);
+        ready.addAll(members.voters());
+        return ready.containsAll(members.nextVoters());
+    }
+
+    private static Members firstStep(Members begun) {
+        return begun.voters().containsAll(begun.nextVoters()) ? switched(begun) : begun;
+    }
+
+    private static Members switched(Members changing) {
+        if (changing.nextVoters().containsAll(changing.voters())) return changing.settled();
+        List<Member> members = changing.members().stream().map(Reconfiguration::switched).toList();
+        return new Members(changing.phase(), members, changing.removed(), changing.writeQuorum());
+    }
+
+    private static Member switched(Member it) {
+        Member.Standing now =
+                it.next() == Member.Standing.GONE ? Member.Standing.LEARNER : it.next();
+        return new Member(it.id(), it.address(), it.incarnation(), now, it.next());
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.paxos.PaxosMessage.Prepare;
+import io.quorate.core.paxos.PaxosMessage.Promise;
+import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.PaxosMessage.Want;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Phase 1 of one ballot, for all slots that this node has not learned (the scout of "Paxos Made
+ * Moderately Complex"). It collects the promises of a quorum, and then the values that they bind
+ * the proposer to. If the holder of such a value goes away, the ballot runs out of time, and the
+ * next one has a quorum without that holder.
+ */
+final class Scout {
+
+    final Ballot ballot;
+    private final Roles roles;
+    private final Seat seat;
+    private final Learner learner;
+    private final Configuration configuration;
+    private final long inherits;
+    private final Retry retry;
+    private final TreeMap<NodeId, Report> reports = new TreeMap<>();
+
+    /** The reports that count. Once there is a quorum, later promises change nothing. */
+    private final TreeMap<NodeId, Report> quorum = new TreeMap<>();
+
+    /** What the proposer must propose, for the slots after the learned ones. */
+    private final ArrayDeque<Entry> bound = new ArrayDeque<>();
+
+    /** The last answer with values that this node lacks. */
+    private List<Entry> fetched = List.of();
+
+    /** The node's own promise is durable before a prepare leaves, so no restart repeats a round. */
+    Scout(Roles roles, Ballot ballot, long inherits) {
+        this.roles = roles;
+        this.ballot = ballot;
+        this.inherits = inherits;
+        seat = roles.seat();
+        learner = roles.learner();
+        configuration = learner.configuration();
+        retry = new Retry(seat);
+        roles.acceptor().promise(ballot);
+        long from = learner.learned() + 1;
+        for (NodeId voter : learner.members().voters()) reports.put(voter, new Report(from));
+        List<Run> own = roles.acceptor().open.runs(from, Integer.MAX_VALUE);
+        receive(seat.self, new Promise(ballot.round(), from, from - 1, own, false));
+    }
+
+    /** Whether the node has learned of other members than those that this ballot has asked. */
+    boolean isOutdated() {
+        return learner.configuration().slot() != configuration.slot();
+    }
+
+    /** Takes a piece of a promise, and says whether it was news. */
+    boolean receive(NodeId from, Promise piece) {
+        Report report = reports.get(from);
+        if (piece.round() != ballot.round() || report == null || !quorum.isEmpty()) return false;
+        if (!report.add(piece)) return false;
+        prepare(from, report);
+        return true;
+    }
+
+    /** Takes the values that another acceptor holds, and says whether they were news. */
+    boolean receive(Values answer) {
+        if (answer.values().isEmpty()) return false;
+        Entry first = answer.values().getFirst();
+        if (first.index() != nextSlot() || first.term() != originAt(first.index())) return false;
+        fetched = answer.values();
+        retry.reset();
+        return true;
+    }
+
+    private void prepare(NodeId voter, Report report) {
+        if (!report.isComplete())
+            seat.send(voter, new Prepare(ballot.round(), report.next(), inherits));
+    }
+
+    /**
+     * Goes on as far as it can.
+     *
+     * @return at the end of phase 1, the values that the proposer must propose. They stop at a
+     *     membership, because this quorum knows nothing about the slots above one
+     */
+    Optional<List<Entry>> advance() {
+        if (!roles.acceptor().isPromiseDurable()) return Optional.empty();
+        if (quorum.isEmpty() && !findQuorum()) {
+            if (retry.attempt()) reports.forEach(this::prepare);
+            return Optional.empty();
+        }
+        while (!bound.isEmpty() && bound.peek().index() <= learner.learned()) bound.remove();
+        long top = quorum.values().stream().mapToLong(Report::top).max().orElseThrow();
+        for (long slot = nextSlot(); slot <= top; slot++) {
+            var id = new LogId(originAt(slot), slot);
+            Optional<Entry> value = valueOf(id);
+            if (value.isEmpty()) {
+                if (retry.attempt()) want(id);
+                return Optional.empty();
+            }
+            bound.add(value.get());
+            if (value.get().kind() == Entry.Kind.MEMBERSHIP) break;
+        }
+        return Optional.of(List.copyOf(bound));
+    }
+
+    void arm(Alarm alarm) {
+        if (roles.acceptor().isPromiseDurable()) retry.arm(alarm);
+    }
+
+    private boolean findQuorum() {
+        var usable = new TreeMap<>(reports);
+        usable.values().removeIf(report -> !report.coversAllAbove(learner.learned()));
+        if (!configuration.quorums().isQuorum(Purpose.ELECT, usable.keySet())) return false;
+        quorum.putAll(usable);
+        retry.reset();
+        return true;
+    }
+
+    private long nextSlot() {
+        return Math.max(learner.learned(), bound.isEmpty() ? 0 : bound.getLast().index()) + 1;
+    }
+
+    private long originAt(long slot) {
+        var votes = new ArrayList<Vote>(quorum.size());
+        for (Report report : quorum.values())
+            report.runAt(slot).ifPresent(run -> votes.add(run.vote()));
+        return Synod.mustPropose(votes).map(Vote::origin).orElse(Filler.ORIGIN);
+    }
+
+    private Optional<Entry> valueOf(LogId id) {
+        if (id.term() == Filler.ORIGIN) return Optional.of(Filler.at(id.index()));
+        return roles.acceptor().open.find(id).map(Held::value).or(() -> fetchedValueOf(id));
+    }
+
+    private Optional<Entry> fetchedValueOf(LogId id) {
+        if (fetched.isEmpty() || id.index() > fetched.getLast().index()) return Optional.empty();
+        Entry value = fetched.get((int) (id.index() - fetched.getFirst().index()));
+        return value.id().equals(id) ? Optional.of(value) : Optional.empty();
+    }
+
+    private void want(LogId id) {
+        for (Map.Entry<NodeId, Report> holder : quorum.entrySet()) {
+            Optional<Run> run = holder.getValue().runAt(id.index());
+            if (run.isEmpty() || run.get().vote().origin() != id.term()) continue;
+            seat.send(holder.getKey(), new Want(new Span(id.index(), run.get().slots().last())));
+            return;
+        }
+    }
+}

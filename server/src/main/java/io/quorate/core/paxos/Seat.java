@@ -1,0 +1,86 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogMemory;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What all roles of one node share: its name, its settings, its clock, and the way out. */
+final class Seat {
+
+    final NodeId self;
+    final PaxosConfig config;
+    final PaxosConfig.Bounds bounds;
+    final LogMemory memory;
+    private List<Effect> effects = new ArrayList<>();
+    private long nowNanos;
+    private long lastFetch;
+
+    Seat(NodeId self, PaxosConfig config, LogMemory memory) {
+        this.self = self;
+        this.config = config;
+        this.bounds = config.bounds();
+        this.memory = memory;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    void advanceTo(long nanos) {
+        nowNanos = nanos;
+    }
+
+    boolean hasCome(long nanos) {
+        return nowNanos - nanos >= 0;
+    }
+
+    /** Whether a time is less than a timeout ago. */
+    boolean isRecent(long nanos) {
+        return !hasCome(nanos + config.timeoutNanos());
+    }
+
+    long inTimeouts(int count) {
+        return nowNanos + count * config.timeoutNanos();
+    }
+
+    /** When the first heartbeat after a time is due. All groups of a node have the same beats. */
+    long beatAfter(long nanos) {
+        return Alarm.nextBeat(nanos, config.heartbeatNanos());
+    }
+
+    /** A limit on values that are not applied, or less if other groups have taken the memory. */
+    long withinShare(long bytes) {
+        return Math.min(bytes, memory.unapplied().room());
+    }
+
+    void emit(Effect effect) {
+        effects.add(effect);
+    }
+
+    void note(Event event) {
+        emit(new Effect.Note(event));
+    }
+
+    void send(NodeId to, PaxosMessage message) {
+        emit(new Effect.Send(to, message));
+    }
+
+    /** Reads values back from the journal. Returns the ticket of the answer, which is never 0. */
+    long fetch(long first, long last, int bytesMax) {
+        emit(new Effect.FetchEntries(++lastFetch, first, last, bytesMax));
+        return lastFetch;
+    }
+
+    /** The effects of this step. */
+    List<Effect> drain() {
+        if (effects.isEmpty()) return List.of();
+        List<Effect> drained = effects;
+        effects = new ArrayList<>();
+        return drained;
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The values of some slots in memory. There may be gaps between them. */
+final class SlotWindow {
+
+    private final TreeMap<Long, Held> slots = new TreeMap<>();
+    private long bytes;
+
+    long bytes() {
+        return bytes;
+    }
+
+    Optional<Held> at(long slot) {
+        return Optional.ofNullable(slots.get(slot));
+    }
+
+    /** What the slot of a value holds, if that is the same value. */
+    Optional<Held> find(LogId value) {
+        return at(value.index()).filter(held -> held.value().term() == value.term());
+    }
+
+    /** The lowest slot with a value; the highest possible number if there is none. */
+    long first() {
+        return slots.isEmpty() ? Long.MAX_VALUE : slots.firstKey();
+    }
+
+    /** The highest slot with a value; 0 if there is none. */
+    long last() {
+        return slots.isEmpty() ? 0 : slots.lastKey();
+    }
+
+    void put(Held held) {
+        Held replaced = slots.put(held.value().index(), held);
+        bytes += held.value().bytes() - (replaced == null ? 0 : replaced.value().bytes());
+    }
+
+    void remove(long slot) {
+        bytes -= slots.remove(slot).value().bytes();
+    }
+
+    void removeThrough(long slot) {
+        while (first() <= slot) remove(first());
+    }
+
+    /** The values from a slot on, up to a gap, a last slot, or a size that one value may exceed. */
+    List<Entry> values(long first, long last, long bytesMax) {
+        var values = new ArrayList<Entry>();
+        long left = bytesMax;
+        for (Held held : slots.tailMap(first).values()) {
+            Entry value = held.value();
+            left -= value.bytes();
+            if (value.index() != first + values.size() || value.index() > last) break;
+            if (left < 0 && !values.isEmpty()) break;
+            values.add(value);
+        }
+        return values;
+    }
+
+    /** The first runs of equal votes from a slot on. */
+    List<Run> runs(long from, int countMax) {
+        var runs = new ArrayList<Run>();
+        for (Held held : slots.tailMap(from).values()) {
+            long slot = held.value().index();
+            boolean continues =
+                    !runs.isEmpty()
+                            && runs.getLast().slots().last() == slot - 1
+                            && runs.getLast().vote().equals(held.vote());
+            if (!continues && runs.size() == countMax) break;
+            long first = continues ? runs.removeLast().slots().first() : slot;
+            runs.add(new Run(new Span(first, slot), held.vote()));
+        }
+        return runs;
+    }
+}

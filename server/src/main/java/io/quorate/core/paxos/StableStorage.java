@@ -1,0 +1,99 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Gathers the records of a turn into one write, and holds back the messages that rely on them. A
+ * crash may keep any beginning of the records that were not durable yet.
+ */
+final class StableStorage {
+
+    private record Write(long ticket, long sinceNanos, long bytes) {}
+
+    private final Seat seat;
+    private final ArrayDeque<Write> writes = new ArrayDeque<>();
+    private final List<Effect.SendOnceDurable> messages = new ArrayList<>();
+    private List<Durable> records = new ArrayList<>();
+    private long turnBytes;
+    private long writingBytes;
+    private long lastTicket;
+    private long durableTicket;
+
+    StableStorage(Seat seat) {
+        this.seat = seat;
+    }
+
+    /** Adds a record to the turn's write, and returns its ticket. */
+    long record(Durable record) {
+        records.add(record);
+        return ticket();
+    }
+
+    void write(List<Entry> values) {
+        if (values.isEmpty()) return;
+        for (Entry value : values) turnBytes += value.bytes();
+        record(new Durable.Written(values));
+    }
+
+    /** The ticket that covers everything recorded so far. */
+    long ticket() {
+        return isWritingThisTurn() ? lastTicket + 1 : lastTicket;
+    }
+
+    boolean isWritingThisTurn() {
+        return !records.isEmpty();
+    }
+
+    boolean isDurable(long ticket) {
+        return ticket <= durableTicket;
+    }
+
+    /** Sends a message once everything recorded so far is durable. */
+    void sendOnceDurable(NodeId to, PaxosMessage message) {
+        if (isDurable(ticket())) seat.send(to, message);
+        else messages.add(new Effect.SendOnceDurable(ticket(), to, message));
+    }
+
+    void turnEnds() {
+        if (isWritingThisTurn()) {
+            seat.emit(new Effect.Persist(++lastTicket, records));
+            writes.add(new Write(lastTicket, seat.nowNanos(), turnBytes));
+            writingBytes += turnBytes;
+            turnBytes = 0;
+            records = new ArrayList<>();
+        }
+        messages.forEach(seat::emit);
+        messages.clear();
+    }
+
+    void persisted(long ticket) {
+        InvariantViolation.require(
+                ticket >= durableTicket && ticket <= lastTicket,
+                "ticket %d came back after %d, of %d",
+                ticket,
+                durableTicket,
+                lastTicket);
+        durableTicket = ticket;
+        while (!writes.isEmpty() && writes.peek().ticket() <= ticket)
+            writingBytes -= writes.remove().bytes();
+    }
+
+    /** The bytes of the values that wait for the disk. */
+    long backlogBytes() {
+        return turnBytes + writingBytes;
+    }
+
+    /** Whether the disk has not answered for so many timeouts. */
+    boolean isStalledFor(int timeouts) {
+        return !writes.isEmpty()
+                && seat.hasCome(writes.peek().sinceNanos() + timeouts * seat.config.timeoutNanos());
+    }
+}
