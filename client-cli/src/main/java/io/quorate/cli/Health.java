@@ -32,7 +32,7 @@ record Health(boolean serves, String leader, List<String> problems) {
         List<String> problems = new ArrayList<>();
         long confirmed = 0;
         try {
-            confirmed = confirmedRevision(client);
+            confirmed = confirmedRevision(client, "default");
         } catch (KvException why) {
             if (why.reason() == Reason.CANCELLED) throw why;
             problems.add(Failures.cause(why));
@@ -57,9 +57,9 @@ record Health(boolean serves, String leader, List<String> problems) {
      *
      * @throws KvException if no majority confirms one
      */
-    static long confirmedRevision(KvClient client) {
+    static long confirmedRevision(KvClient client, String keyspace) {
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
-        return client.with(latest).keyspace("default").get(Bytes.utf8("any")).header().revision();
+        return client.with(latest).keyspace(keyspace).get(Bytes.utf8("any")).header().revision();
     }
 
     private static Optional<String> problem(

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,6 +13,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** A saved snapshot is what was saved to the last bit, or it is said that it is not. */
 class SavedSnapshotTest {
@@ -26,30 +32,43 @@ class SavedSnapshotTest {
         return to.array();
     }
 
-    private static byte[] saved() throws IOException {
+    /** Group 3 has ended while the backup was saved. */
+    private static byte[] saved(Integer... otherGroups) throws IOException {
         var out = new ByteArrayOutputStream();
-        SavedSnapshot.writeHead(out, manifest());
-        out.write(CONTENT);
+        BackupFile.writeHead(out, List.of(otherGroups));
+        for (int group : Stream.concat(Stream.of(1), Stream.of(otherGroups)).toList()) {
+            if (group == 3) {
+                BackupFile.writeEnded(out);
+            } else {
+                BackupFile.writeSealed(out, manifest());
+                out.write(CONTENT);
+            }
+        }
         return out.toByteArray();
     }
 
-    private static SavedSnapshot check(byte[] bytes) throws IOException {
-        return SavedSnapshot.check(new ByteArrayInputStream(bytes));
+    private static SortedMap<Integer, SavedSnapshot> check(byte[] bytes) throws IOException {
+        return BackupFile.check(new ByteArrayInputStream(bytes));
     }
 
     @Test
     void saysWhatItHolds() throws IOException {
-        SavedSnapshot snapshot = check(saved());
+        SavedSnapshot snapshot = check(saved()).get(1);
         assertEquals(50, snapshot.revision());
         assertEquals(70, snapshot.index());
         assertEquals(3, snapshot.term());
         assertEquals(CONTENT.length, snapshot.bytes());
         assertEquals("CURRENT", snapshot.files().getFirst().name());
+        assertEquals(Set.of(1, 2, 7), check(saved(2, 3, 7)).keySet());
     }
 
-    @Test
-    void anyOtherBitIsNoticed() throws IOException {
-        byte[] sound = saved();
+    static Stream<byte[]> files() throws IOException {
+        return Stream.of(saved(), saved(2, 3, 7));
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void anyOtherBitIsNoticed(byte[] sound) {
         for (int bit = 0; bit < 8 * sound.length; bit++) {
             byte[] damaged = sound.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
@@ -57,9 +76,9 @@ class SavedSnapshotTest {
         }
     }
 
-    @Test
-    void aFileThatIsCutOrGoesOnIsNoticed() throws IOException {
-        byte[] sound = saved();
+    @ParameterizedTest
+    @MethodSource("files")
+    void aFileThatIsCutOrGoesOnIsNoticed(byte[] sound) {
         for (int length = 0; length < sound.length; length++) {
             byte[] cut = Arrays.copyOf(sound, length);
             assertThrows(SavedSnapshot.NotSound.class, () -> check(cut), length + " bytes");

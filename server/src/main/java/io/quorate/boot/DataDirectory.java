@@ -140,7 +140,9 @@ public final class DataDirectory implements AutoCloseable {
                 filling.fill(path.resolve(JOURNAL), path.resolve(STORE));
             } catch (IOException failed) {
                 var parts = FileStates.open(path);
-                for (String part : List.of(JOURNAL, STORE)) parts.deleteDirectory(part);
+                for (String part : List.of(JOURNAL, STORE, Roster.GROUPS, Roster.FILE)) {
+                    parts.deleteDirectory(part);
+                }
                 throw failed;
             }
             new Identity(clusterId, node, drawIncarnation(), Optional.of(beginning)).write(path);

@@ -5,7 +5,11 @@ import io.quorate.adapter.file.FileStates;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Promise;
@@ -17,15 +21,17 @@ import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalNewer;
 import io.quorate.replica.snapshot.ContentHash;
-import io.quorate.replica.snapshot.StateDisk;
+import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateShelf;
-import io.quorate.replica.snapshot.Stores;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Begins a new cluster with a saved state. Each first member gets the same file and makes the same
@@ -42,12 +48,21 @@ final class Restoration {
     /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
     private static final Bytes MADE_OF_IT = Bytes.utf8("revisions and ids begin anew");
 
+    private final Path dataDir;
     private final JournalLimits journalLimits;
     private final RocksLimits storeLimits;
+    private final SavedState saved;
+    private final long clusterId;
 
-    private Restoration(JournalLimits journalLimits, RocksLimits storeLimits) {
-        this.journalLimits = journalLimits;
-        this.storeLimits = storeLimits;
+    /** Where the log of each group begins. */
+    private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
+
+    private Restoration(KvdConfig config, SavedState saved, long clusterId) {
+        this.dataDir = config.node().dataDir();
+        this.journalLimits = Storage.journalLimits(config);
+        this.storeLimits = Storage.storeLimits(config);
+        this.saved = saved;
+        this.clusterId = clusterId;
     }
 
     /**
@@ -58,17 +73,16 @@ final class Restoration {
      *     changed
      */
     static void run(KvdConfig config, Path file) throws CannotStart {
-        var restoration =
-                new Restoration(Storage.journalLimits(config), Storage.storeLimits(config));
+
         try (SavedState saved = SavedState.open(file)) {
-            Bytes beginning = beginning(saved.manifest().id());
+            Bytes beginning = beginning(saved.name());
             long clusterId = clusterId(config.cluster().id(), beginning);
             DataDirectory.makeFilled(
                     config.node().dataDir(),
                     config.id(),
                     clusterId,
                     beginning,
-                    (journal, store) -> restoration.fill(saved, clusterId, journal, store));
+                    new Restoration(config, saved, clusterId)::fill);
         } catch (SavedState.NotSound | DataDirectoryRefused refused) {
             throw new CannotStart(refused.getMessage(), refused);
         } catch (IOException failed) {
@@ -100,45 +114,74 @@ final class Restoration {
         return ByteBuffer.wrap(hash.take().toArray()).getLong();
     }
 
-    private void fill(SavedState saved, long clusterId, Path journal, Path store)
-            throws IOException {
-        var stores = new RocksStores(store, storeLimits);
-        LogId base = restoreState(saved, clusterId, FileStates.open(store), stores);
+    private void fill(Path journal, Path store) throws IOException {
+        try (StateShelf shelf = shelf(store)) {
+            KeyValueMachine first = restoreState(saved, saved.first(), clusterId, shelf);
+            List<Home> homes = first.directory().homes();
+            saved.requireAll(homes);
+            for (Home home : homes) {
+                Optional<Manifest> part = saved.next();
+                if (part.isPresent()) restore(home, part.get());
+                else delete(home, first, shelf);
+            }
+            saved.requireEnd();
+            bases.put(GroupId.FIRST, first.applied());
+            if (!homes.isEmpty()) new Roster(first.directory(), first.epoch()).write(dataDir);
+        }
         try {
-            beginJournal(FileDisk.open(journal), journalLimits, base);
+            beginJournal(FileDisk.open(journal), journalLimits, bases);
         } catch (JournalDamaged | JournalNewer impossible) {
             throw new IOException("the new journal: " + impossible.getMessage());
         }
     }
 
-    /** Restores the state in a new epoch, without the members of the old cluster. */
-    static LogId restoreState(SavedState saved, long clusterId, StateDisk disk, Stores stores)
-            throws IOException {
-        try (StateShelf shelf = StateShelf.open(disk, stores)) {
-            saved.putOn(shelf);
-            var state = new KeyValueMachine(shelf.live());
-            if (!state.beginEpoch(clusterId) || !shelf.flush()) {
-                throw new IOException("the disk has no room for it");
-            }
-            return state.applied();
+    private StateShelf shelf(Path states) throws IOException {
+        return StateShelf.open(FileStates.open(states), new RocksStores(states, storeLimits));
+    }
+
+    private void restore(Home home, Manifest part) throws IOException {
+        try (StateShelf shelf = shelf(Roster.states(dataDir, home.group()))) {
+            bases.put(home.group(), restoreState(saved, part, clusterId, shelf).applied());
         }
     }
 
+    /** Repeats the deletion that came after the snapshot of group 1. */
+    private static void delete(Home home, KeyValueMachine first, StateShelf shelf)
+            throws IOException {
+        Bytes command = CommandCodec.encode(new Command.DeleteKeyspace(home.keyspace().id()));
+        Entry entry = Entry.command(first.applied().term(), first.applied().index() + 1, command);
+        if (first.apply(List.of(entry)).isEmpty() || !shelf.flush()) throw noRoom();
+    }
+
+    /** Restores the current part in a new epoch, without the members of the old cluster. */
+    static KeyValueMachine restoreState(
+            SavedState saved, Manifest part, long clusterId, StateShelf shelf) throws IOException {
+        saved.putOn(shelf, part);
+        var state = new KeyValueMachine(shelf.live(), 0);
+        if (!state.beginEpoch(clusterId) || !shelf.flush()) throw noRoom();
+        return state;
+    }
+
+    private static IOException noRoom() {
+        return new IOException("the disk has no room for it");
+    }
+
     /**
-     * The journal begins with the record that everything up to the state's last entry is in the
-     * state.
+     * Each group's log begins with the record that everything up to the state's last entry is in
+     * the state.
      */
-    static void beginJournal(Disk disk, JournalLimits limits, LogId base)
+    static void beginJournal(Disk disk, JournalLimits limits, Map<GroupId, LogId> bases)
             throws IOException, JournalDamaged, JournalNewer {
         try (Journal journal = Journal.open(disk, limits)) {
-            var promise = new Promise(base.term(), Optional.empty());
             journal.write(
-                    List.of(
-                            new Append(
-                                    GroupId.FIRST,
-                                    List.of(
-                                            new Durable.Promised(promise),
-                                            new Durable.Rebased(base)))));
+                    bases.entrySet().stream()
+                            .map(of -> begin(of.getKey(), of.getValue()))
+                            .toList());
         }
+    }
+
+    private static Append begin(GroupId group, LogId base) {
+        var promise = new Promise(base.term(), Optional.empty());
+        return new Append(group, List.of(new Durable.Promised(promise), new Durable.Rebased(base)));
     }
 }

@@ -26,7 +26,7 @@ record Roster(Directory directory, long epoch) {
 
     static final String FILE = "roster";
 
-    private static final String GROUPS = "groups";
+    static final String GROUPS = "groups";
     private static final Pattern TEXT =
             Pattern.compile("epoch: ([0-9]{1,18})\ndirectory: ([0-9a-f]+)\n");
 

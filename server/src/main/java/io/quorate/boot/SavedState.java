@@ -1,6 +1,8 @@
 package io.quorate.boot;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.directory.Home;
+import io.quorate.core.store.BigEndian;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
 import io.quorate.replica.snapshot.Manifest;
@@ -16,13 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot in a file that {@code kvctl snapshot save} wrote: magic {@code QUORATES} (8), version
- * (4), length of the manifest (4), the manifest, its SHA-256 (32), and then the files that it
- * lists, in their order. It is read once, from beginning to end.
+ * A file that {@code kvctl snapshot save} wrote: a head, and one part for each group, which is a
+ * manifest and the files that it lists. {@code docs/snapshots.md} has the bytes. It is read once,
+ * from beginning to end.
  */
 final class SavedState implements AutoCloseable {
 
@@ -37,7 +41,11 @@ final class SavedState implements AutoCloseable {
     }
 
     private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 1;
+    private static final int OF_ONE_GROUP = 1;
+    private static final int OF_GROUPS = 2;
+
+    /** The list of groups begins with a random name. */
+    private static final int NAME_BYTES = 16;
 
     /** More than the size of the largest manifest. */
     private static final int MANIFEST_BYTES_MAX = 8 << 20;
@@ -46,12 +54,17 @@ final class SavedState implements AutoCloseable {
 
     private final Path file;
     private final DataInputStream in;
-    private final Manifest manifest;
+    private final List<Integer> otherGroups = new ArrayList<>();
+    private final Manifest first;
+    private final Bytes name;
 
-    private SavedState(Path file, DataInputStream in, Manifest manifest) {
+    private SavedState(Path file, DataInputStream in) throws IOException {
         this.file = file;
         this.in = in;
-        this.manifest = manifest;
+        Optional<Bytes> contents = head();
+        contents.ifPresent(this::listGroups);
+        this.first = decode(sealed("manifest"));
+        this.name = contents.map(ContentHash::of).orElse(first.id());
     }
 
     /**
@@ -71,34 +84,55 @@ final class SavedState implements AutoCloseable {
     static SavedState read(Path file, InputStream content) throws IOException {
         var in = new DataInputStream(new BufferedInputStream(content));
         try {
-            return new SavedState(file, in, manifest(file, in));
-        } catch (EOFException cut) {
-            in.close();
-            throw new NotSound(file, "it is cut short");
+            return new SavedState(file, in);
         } catch (IOException refused) {
             in.close();
             throw refused;
         }
     }
 
-    private static Manifest manifest(Path file, DataInputStream in) throws IOException {
+    /** Returns the list of groups, if the version has one. */
+    private Optional<Bytes> head() throws IOException {
         if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
             throw new NotSound(file, "it is no snapshot");
         }
-        int version = in.readInt();
-        if (version != VERSION) {
-            throw new NotSound(
-                    file, "it has version " + version + ", and this kvd reads version " + VERSION);
+        int version = number();
+        if (version == OF_ONE_GROUP) return Optional.empty();
+        if (version == OF_GROUPS) return Optional.of(sealed("list of groups"));
+        throw new NotSound(
+                file,
+                "it has version " + version + ", and this kvd reads up to version " + OF_GROUPS);
+    }
+
+    private void listGroups(Bytes contents) {
+        for (int at = NAME_BYTES; at + Integer.BYTES <= contents.size(); at += Integer.BYTES) {
+            otherGroups.add(BigEndian.getInt(contents.array(), contents.arrayOffset() + at));
         }
-        int length = in.readInt();
+    }
+
+    private int number() throws IOException {
+        try {
+            return in.readInt();
+        } catch (EOFException cut) {
+            throw new NotSound(file, "it is cut short");
+        }
+    }
+
+    /** Reads bytes that stand between their length and their hash. */
+    private Bytes sealed(String what) throws IOException {
+        int length = number();
         if (length < 0 || length > MANIFEST_BYTES_MAX) {
-            throw new NotSound(file, "its manifest has " + length + " bytes");
+            throw new NotSound(file, "its " + what + " has " + length + " bytes");
         }
-        Bytes encoded = Bytes.wrap(in.readNBytes(length));
+        Bytes content = Bytes.wrap(in.readNBytes(length));
         Bytes hash = Bytes.wrap(in.readNBytes(ContentHash.BYTES));
-        var digest = new ContentHash();
-        digest.add(encoded);
-        if (!digest.take().equals(hash)) throw new NotSound(file, "its manifest is damaged");
+        if (!ContentHash.of(content).equals(hash)) {
+            throw new NotSound(file, "its " + what + " is damaged");
+        }
+        return content;
+    }
+
+    private Manifest decode(Bytes encoded) throws NotSound {
         try {
             return Manifest.decode(encoded);
         } catch (MalformedManifest malformed) {
@@ -106,17 +140,47 @@ final class SavedState implements AutoCloseable {
         }
     }
 
-    /** The manifest of the state. */
-    Manifest manifest() {
-        return manifest;
+    /** Tells this backup from every other with another content. */
+    Bytes name() {
+        return name;
+    }
+
+    /** The manifest of group 1, whose files come first. */
+    Manifest first() {
+        return first;
+    }
+
+    /** Checks that a part follows for each home of group 1, in their order. */
+    void requireAll(List<Home> homes) throws NotSound {
+        for (Home home : homes) {
+            if (otherGroups.contains(home.group().value())) continue;
+            throw new NotSound(
+                    file,
+                    "it is no whole backup: it lacks the keyspace '"
+                            + home.keyspace().name()
+                            + "'");
+        }
+        if (!otherGroups.equals(homes.stream().map(home -> home.group().value()).toList())) {
+            throw new NotSound(file, "its groups are not those of its directory");
+        }
+    }
+
+    /** The manifest of the next part; empty if that group ended while the backup was saved. */
+    Optional<Manifest> next() throws IOException {
+        Bytes encoded = sealed("manifest");
+        return encoded.size() == 0 ? Optional.empty() : Optional.of(decode(encoded));
+    }
+
+    void requireEnd() throws IOException {
+        if (in.read() != -1) throw new NotSound(file, "it has extra bytes at its end");
     }
 
     /**
-     * Makes this the live state of a shelf, and checks each byte.
+     * Makes the current part the live state of a shelf, and checks each byte.
      *
      * @throws NotSound if something is damaged or missing; the live state is then as before
      */
-    void putOn(StateShelf shelf) throws IOException {
+    void putOn(StateShelf shelf, Manifest manifest) throws IOException {
         Bytes name = manifest.id();
         shelf.begin(manifest);
         for (int i = 0; i < manifest.files().size(); i++) {
@@ -125,7 +189,7 @@ final class SavedState implements AutoCloseable {
                 throw new NotSound(file, "its file " + next.name() + " is damaged");
             }
         }
-        if (in.read() >= 0) throw new NotSound(file, "it has extra bytes at its end");
+
         Optional<String> why = shelf.finish(name);
         if (why.isPresent()) throw new NotSound(file, why.get());
         shelf.install(name);

@@ -2,6 +2,8 @@ package io.quorate.boot;
 
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -13,6 +15,7 @@ import io.quorate.core.engine.Recovered;
 import io.quorate.core.engine.Target;
 import io.quorate.replica.Footing;
 import io.quorate.replica.journal.Append;
+import io.quorate.replica.journal.JournalDamaged;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,10 +26,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Makes a member of a cluster that has lost its majority the only member. It keeps its whole log,
- * including entries that only the lost members may have acknowledged, and continues with itself as
- * the only member. The others count as removed, so their ids cannot be used again. No majority
- * decides this. It is for operators who know that the disks of the others are gone for good.
+ * Makes a member of a cluster that has lost its majority the only member. It keeps the whole log of
+ * each group, including entries that only the lost members may have acknowledged, and continues
+ * with itself as the only member. The others count as removed, so their ids cannot be used again.
+ * No majority decides this. It is for operators who know that the disks of the others are gone for
+ * good.
  */
 final class SoleSurvivor {
 
@@ -46,9 +50,9 @@ final class SoleSurvivor {
         KvdConfig config = ItsCluster.of(given);
         Storage storage = Storage.open(config, StoreListener.NOBODY);
         try {
-            return make(config.id(), storage);
-        } catch (IOException failed) {
-            throw new CannotStart("cannot write to the journal: " + failed.getMessage(), failed);
+            return make(config, storage);
+        } catch (IOException | JournalDamaged failed) {
+            throw new CannotStart("cannot use the data directory: " + failed.getMessage(), failed);
         } finally {
             close(storage);
         }
@@ -67,40 +71,94 @@ final class SoleSurvivor {
         return new CannotStart("there is no data in " + dataDir);
     }
 
-    private static String make(NodeId self, Storage storage) throws IOException, CannotStart {
-        Recovered found = storage.recovered();
+    /** Groups in which the node is alone already stay as they are, so a second run is harmless. */
+    private static String make(KvdConfig config, Storage storage)
+            throws IOException, JournalDamaged, CannotStart {
+        NodeId self = config.id();
         refuseUnfit(storage);
-        List<Entry> tail = found.tailFollows() ? found.tail() : List.of();
-        Members members = members(found, tail);
+        Members alone = alone(self, members(storage.recovered()));
+        List<Append> appends = new ArrayList<>();
+        List<String> notJoined = new ArrayList<>();
+        goOnAlone(GroupId.FIRST, storage.recovered(), alone).ifPresent(appends::add);
+        for (Home home : storage.roster().directory().homes()) {
+            if (!(home.route() instanceof Route.InGroup route)) continue;
+            Recovered found = recovered(config, storage, home, route);
+            if (!members(found).voters().contains(self)) notJoined.add(home.keyspace().name());
+            goOnAlone(home.group(), found, alone).ifPresent(appends::add);
+        }
+        if (appends.isEmpty()) return self + " is already the only member";
+        storage.journal().write(appends);
+        LogId last = last(storage.recovered());
+        return self
+                + " is now the only member"
+                + (appends.size() > 1 ? " of " + appends.size() + " groups" : "")
+                + ", and has kept its log up to entry "
+                + last.index()
+                + " of term "
+                + last.term()
+                + (notJoined.isEmpty()
+                        ? ""
+                        : ". It had no vote in " + notJoined + ", and may lack their keys")
+                + ". Start it as usual, then add new members under new names";
+    }
+
+    private static Recovered recovered(
+            KvdConfig config, Storage storage, Home home, Route.InGroup route)
+            throws IOException, JournalDamaged {
+        GroupStorage group =
+                GroupStorage.open(
+                        config,
+                        storage.budgets(),
+                        StoreListener.NOBODY,
+                        home,
+                        route,
+                        storage.roster().epoch(),
+                        GroupStorage.Log.in(storage.journal(), config.id()));
+        group.shelf().close();
+        return group.recovered();
+    }
+
+    /** The members of every group from now on. */
+    private static Members alone(NodeId self, Members members) throws CannotStart {
         Optional<Member> here = members.find(self);
         if (here.isEmpty()) {
             throw new CannotStart(self + " is not one of the members " + members.ids());
         }
-        if (members.ids().size() == 1) return self + " is already the only member";
 
         var alone = new Target(new TreeMap<>(Map.of(self, here.get().address())), new TreeMap<>());
-        LogId last = tail.isEmpty() ? found.base() : tail.getLast().id();
+        return members.towards(alone).settled();
+    }
+
+    /** The records that make the node a group's only member; empty if it is. */
+    private static Optional<Append> goOnAlone(GroupId group, Recovered found, Members alone)
+            throws CannotStart {
+        refuseHole(found);
+        if (members(found).ids().equals(alone.ids())) return Optional.empty();
+        NodeId self = alone.ids().first();
+        LogId last = last(found);
         // A snapshot can be durable before the term that came with it.
         long term = Math.max(found.promise().round(), last.term()) + 1;
-        Entry entry = members.towards(alone).settled().entry(term, last.index() + 1);
+        Entry entry = alone.entry(term, last.index() + 1);
         List<Durable> records = new ArrayList<>();
         records.add(new Durable.Promised(new Promise(term, Optional.of(self))));
         if (!found.tailFollows()) records.add(new Durable.Rebased(found.base()));
         records.add(new Durable.Written(List.of(entry)));
-        storage.journal().write(List.of(new Append(GroupId.FIRST, records)));
-        return self
-                + " is now the only member, and has kept its log up to entry "
-                + last.index()
-                + " of term "
-                + last.term()
-                + ". Start it as usual, then add new members under new names";
+        return Optional.of(new Append(group, records));
+    }
+
+    private static List<Entry> tail(Recovered found) {
+        return found.tailFollows() ? found.tail() : List.of();
+    }
+
+    private static LogId last(Recovered found) {
+        return tail(found).isEmpty() ? found.base() : tail(found).getLast().id();
     }
 
     /** The members according to the newest entry that names them, anywhere in the log. */
-    private static Members members(Recovered found, List<Entry> tail) {
+    private static Members members(Recovered found) {
         Members members = found.members();
         for (Entry entry : found.skipped().memberships()) members = Members.of(entry);
-        for (Entry entry : tail) {
+        for (Entry entry : tail(found)) {
             if (entry.kind() == Entry.Kind.MEMBERSHIP) members = Members.of(entry);
         }
         return members;
@@ -115,14 +173,17 @@ final class SoleSurvivor {
                             + " knows it by another one): run --sole-survivor on a member that has"
                             + " its disk");
         }
-        if (found.hole().isPresent()) {
-            throw new CannotStart(
-                    "the journal has lost records, and no other member could repair it afterwards:"
-                            + " restore a snapshot instead");
-        }
+        refuseHole(found);
         if (found.base().index() == 0 && found.tail().isEmpty()) {
             throw noDataIn(storage.directory().path());
         }
+    }
+
+    private static void refuseHole(Recovered found) throws CannotStart {
+        if (found.hole().isEmpty()) return;
+        throw new CannotStart(
+                "the journal has lost records, and no other member could repair it afterwards:"
+                        + " restore a snapshot instead");
     }
 
     private static void close(Storage storage) throws CannotStart {

@@ -3,7 +3,6 @@ package io.quorate.boot;
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.SnapshotSource;
 import io.quorate.core.Bytes;
-import io.quorate.replica.snapshot.Manifest;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,8 +17,10 @@ final class StateSnapshots implements SnapshotSource {
     }
 
     @Override
-    public void take(Consumer<Optional<Manifest>> then) {
-        states.ask(shelf -> shelf.take(), taken -> then.accept(taken.flatMap(one -> one)));
+    public void take(Consumer<Optional<Taken>> then) {
+        states.ask(
+                shelf -> shelf.take().map(manifest -> new Taken(manifest, shelf.homesIn(manifest))),
+                taken -> then.accept(taken.flatMap(one -> one)));
     }
 
     @Override

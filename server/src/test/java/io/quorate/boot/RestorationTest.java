@@ -16,14 +16,22 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Route;
 import io.quorate.core.command.Version;
+import io.quorate.core.directory.Home;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.state.Founding;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.PastVersions;
+import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateShelf;
 
@@ -58,11 +66,9 @@ class RestorationTest {
     /** Ten keys, one of them put twice, and a change of the members, up to {@link #LAST}. */
     @BeforeEach
     void saveAState() throws IOException {
-        Path store = directory.resolve("saved");
+
         file = directory.resolve("backup.qs");
-        try (StateShelf shelf =
-                StateShelf.open(
-                        FileStates.open(store), new RocksStores(store, RocksLimits.DEFAULT))) {
+        try (StateShelf shelf = shelf("saved")) {
             var state = new KeyValueMachine(shelf.live());
             List<Entry> entries = new ArrayList<>();
             var of = Members.ofVoters(new TreeMap<>(Map.of(new NodeId("old"), "127.0.0.1:9")));
@@ -206,6 +212,75 @@ class RestorationTest {
         assertRefused(restoring("n1"), "extra bytes at its end");
         Files.write(file, sound);
         ItsCluster.of(restoring("n1"));
+    }
+
+    /** Group 1, which names the homes 'orders' and 'drafts', and the group of the first. */
+    private List<byte[]> savedGroups() throws IOException {
+        var route = new Route.InGroup(EngineKind.RAFT, Members.NONE);
+        try (StateShelf first = shelf("first");
+                StateShelf second = shelf("second")) {
+            var state = new KeyValueMachine(first.live(), 0);
+            for (String name : List.of("orders", "drafts")) {
+                var keyspace =
+                        new Command.CreateKeyspace(
+                                name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+                apply(state, new Command.CreateHome(keyspace, route));
+            }
+            Home orders = state.directory().homes().getFirst();
+            assertTrue(Founding.found(second.live(), orders, 0));
+            apply(
+                    new KeyValueMachine(second.live(), 0),
+                    new Command.Put(orders.keyspace().id(), Bytes.utf8("k"), Bytes.utf8("v")));
+            return List.of(
+                    BackupFiles.saved(first, first.take().orElseThrow()),
+                    BackupFiles.saved(second, second.take().orElseThrow()));
+        }
+    }
+
+    private StateShelf shelf(String name) throws IOException {
+        Path store = directory.resolve(name);
+        return StateShelf.open(FileStates.open(store), new RocksStores(store, RocksLimits.DEFAULT));
+    }
+
+    private static void apply(KeyValueMachine state, Command command) {
+        Entry entry = Entry.command(5, state.applied().index() + 1, CommandCodec.encode(command));
+        assertTrue(state.apply(List.of(entry)).isPresent());
+    }
+
+    @Test
+    void groupsAreRestoredAndOneThatEndedDuringTheBackupStaysDeleted() throws Exception {
+        List<byte[]> parts = savedGroups();
+        Files.write(file, BackupFiles.ofGroups(1, parts.get(0), parts.get(1), new byte[0]));
+        KvdConfig config = ItsCluster.of(restoring("n1"));
+        Storage storage = Storage.open(config, StoreListener.NOBODY);
+        List<Home> homes = storage.roster().directory().homes();
+        assertEquals(
+                List.of("orders"), homes.stream().map(home -> home.keyspace().name()).toList());
+        assertEquals(storage.state().directory(), storage.roster().directory());
+        try (StateShelf shelf = shelf("n1/groups/2")) {
+            var orders = new KeyValueMachine(shelf.live(), 0);
+            assertEquals(1, orders.epoch());
+            assertTrue(orders.get(homes.getFirst().keyspace().id(), Bytes.utf8("k")).isPresent());
+            assertEquals(orders.applied().index(), storage.journal().lastIndex(new GroupId(2)));
+        }
+        storage.journal().close();
+        storage.close();
+
+        Files.write(file, BackupFiles.ofGroups(2, parts.get(0), new byte[0], new byte[0]));
+        assertNotEquals(config.cluster().id(), ItsCluster.of(restoring("later")).cluster().id());
+    }
+
+    @Test
+    void aFileThatLacksAGroupOfItsDirectoryLeavesAnEmptyDirectory() throws Exception {
+        List<byte[]> parts = savedGroups();
+        Files.write(file, parts.get(0));
+        assertRefused(restoring("n1"), "it lacks the keyspace 'orders'");
+        Files.write(file, BackupFiles.ofGroups(1, parts.get(0), parts.get(1)));
+        assertRefused(restoring("n1"), "it lacks the keyspace 'drafts'");
+        byte[] whole = BackupFiles.ofGroups(1, parts.get(0), parts.get(1), new byte[0]);
+        Files.write(file, Arrays.copyOf(whole, whole.length - Integer.BYTES - ContentHash.BYTES));
+        assertRefused(restoring("n1"), "it is cut short");
+        assertIsAsGoodAsNew("n1");
     }
 
     private static void assertRefused(KvdConfig config, String why) {

@@ -3,12 +3,16 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
 import io.quorate.v1.TakeSnapshotRequest;
+import io.quorate.v1.TakeSnapshotResponse;
 
+import java.util.Collections;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -26,16 +30,33 @@ public final class MemberSnapshots {
         this.address = address;
     }
 
-    /** Takes a snapshot of the state that the member has applied. */
+    /**
+     * Takes a snapshot of the state that the member has applied. Fails with {@code UNSUPPORTED} if
+     * that would leave out other groups; {@link #takePart} does not.
+     */
     public CompletableFuture<TakenSnapshot> take() {
+        var request = TakeSnapshotRequest.getDefaultInstance();
         return client.userFuture(
-                ask(
-                        MaintenanceGrpc.getTakeSnapshotMethod(),
-                        TakeSnapshotRequest.getDefaultInstance(),
-                        response ->
-                                new TakenSnapshot(
-                                        Wire.header(response.getHeader()),
-                                        Bytes.of(response.getManifest()))));
+                ask(MaintenanceGrpc.getTakeSnapshotMethod(), request, MemberSnapshots::taken));
+    }
+
+    /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
+    public CompletableFuture<BackupPart> takePart() {
+        var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
+        return client.userFuture(
+                ask(MaintenanceGrpc.getTakeSnapshotMethod(), request, MemberSnapshots::part));
+    }
+
+    private static TakenSnapshot taken(TakeSnapshotResponse response) {
+        return new TakenSnapshot(
+                Wire.header(response.getHeader()), Bytes.of(response.getManifest()));
+    }
+
+    private static BackupPart part(TakeSnapshotResponse response) {
+        var others = new TreeMap<Integer, String>();
+        for (KeyspaceRoute route : response.getOtherGroupsList())
+            others.put(route.getGroup(), route.getKeyspace());
+        return new BackupPart(taken(response), Collections.unmodifiableSortedMap(others));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
+import io.quorate.core.directory.Home;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Arrivals;
@@ -15,6 +16,7 @@ import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Standing;
 import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
@@ -26,6 +28,7 @@ import io.quorate.v1.TakeSnapshotResponse;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -53,6 +56,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     /** How many reads may wait for the rate: several times what one client asks for at once. */
     private static final int WAITING_MAX = 32;
+
+    private static final String NO_WHOLE_BACKUP =
+            "this cluster has keyspaces in groups of their own, which this client would leave out"
+                    + " of the backup: save it with a newer kvctl";
 
     /** How often waiting reads are checked. */
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -140,20 +147,30 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             return;
         }
         taking++;
-        source.take(manifest -> loop.execute(() -> taken(manifest, responses)));
+        source.take(taken -> loop.execute(() -> taken(request, taken, responses)));
     }
 
     private int holders() {
         return kept.values().stream().mapToInt(Kept::holders).sum();
     }
 
-    private void taken(Optional<Manifest> taken, StreamObserver<TakeSnapshotResponse> responses) {
+    private void taken(
+            TakeSnapshotRequest request,
+            Optional<SnapshotSource.Taken> taken,
+            StreamObserver<TakeSnapshotResponse> responses) {
         taking--;
         if (taken.isEmpty()) {
             Answers.fail(responses, failures.of(new Failure.NoSpace()));
             return;
         }
-        Manifest manifest = taken.get();
+        Manifest manifest = taken.get().manifest();
+        List<KeyspaceRoute> others =
+                taken.get().homes().stream().map(MaintenanceService::route).toList();
+        if (!others.isEmpty() && !request.getSavesAllGroups()) {
+            source.release(manifest.id());
+            Answers.fail(responses, Failures.unsupported(NO_WHOLE_BACKUP));
+            return;
+        }
         Kept same = kept.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
         kept.put(manifest.id(), new Kept(manifest, holders, clock.getAsLong()));
@@ -165,8 +182,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                 TakeSnapshotResponse.newBuilder()
                                         .setHeader(
                                                 header.toBuilder().setRevision(manifest.revision()))
+                                        .addAllOtherGroups(others)
                                         .setManifest(Payloads.toWire(manifest.encode()))
                                         .build()));
+    }
+
+    private static KeyspaceRoute route(Home home) {
+        return KeyspaceRoute.newBuilder()
+                .setKeyspace(home.keyspace().name())
+                .setGroup(home.group().value())
+                .build();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
@@ -22,10 +23,10 @@ import java.util.TreeMap;
  */
 final class Checkpoints {
 
-    private record Checkpoint(String directory, Manifest manifest, int holders) {
+    private record Checkpoint(String directory, Manifest manifest, List<Home> homes, int holders) {
 
         Checkpoint heldBy(int others) {
-            return new Checkpoint(directory, manifest, others);
+            return new Checkpoint(directory, manifest, homes, others);
         }
     }
 
@@ -62,10 +63,12 @@ final class Checkpoints {
         List<SnapshotFile> files = files(disk.directory(name));
         LogId applied;
         long revision;
+        List<Home> homes;
         try (Store copy = stores.openToRead(name)) {
             var state = new KeyValueMachine(copy, 0);
             applied = state.applied();
             revision = state.revision();
+            homes = state.directory().homes();
         }
         if (applied.index() == 0) {
             disk.deleteDirectory(name);
@@ -77,8 +80,14 @@ final class Checkpoints {
         if (same != null) disk.deleteDirectory(name);
         taken.put(
                 id,
-                same == null ? new Checkpoint(name, manifest, 1) : same.heldBy(same.holders() + 1));
+                same == null
+                        ? new Checkpoint(name, manifest, homes, 1)
+                        : same.heldBy(same.holders() + 1));
         return Optional.of(manifest);
+    }
+
+    List<Home> homesIn(Bytes snapshot) {
+        return taken.get(snapshot).homes();
     }
 
     private static List<SnapshotFile> files(Disk directory) throws IOException {

@@ -38,7 +38,7 @@ public final class ContentHash {
         return Bytes.wrap(digest.digest());
     }
 
-    static Bytes of(Bytes content) {
+    public static Bytes of(Bytes content) {
         var hash = new ContentHash();
         hash.add(content);
         return hash.take();

@@ -2,6 +2,7 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.Digested;
@@ -126,6 +127,11 @@ public final class StateShelf implements AutoCloseable {
     public Optional<Bytes> read(Bytes snapshot, int file, long offset, int length)
             throws IOException {
         return checkpoints.read(snapshot, file, offset, length);
+    }
+
+    /** The homes that a snapshot names, which was taken here and is not released. */
+    public List<Home> homesIn(Manifest snapshot) {
+        return checkpoints.homesIn(snapshot.id());
     }
 
     /** Releases a snapshot that was taken here. */

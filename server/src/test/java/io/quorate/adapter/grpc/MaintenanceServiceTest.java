@@ -17,8 +17,13 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Route;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;
@@ -32,6 +37,7 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.SnapshotFile;
 import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
@@ -90,10 +96,13 @@ final class MaintenanceServiceTest {
     }
 
     private void put(String key, byte[] value) {
-        var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.wrap(value));
+        apply(new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.wrap(value)));
+    }
+
+    private void apply(Command command) {
         long index = state.applied().index() + 1;
         assertTrue(
-                state.apply(List.of(Entry.command(3, index, CommandCodec.encode(put))))
+                state.apply(List.of(Entry.command(3, index, CommandCodec.encode(command))))
                         .isPresent());
     }
 
@@ -113,6 +122,22 @@ final class MaintenanceServiceTest {
             assertEquals(of.hash(), hash.take());
         }
         assertEquals(VALUES, manifest.revision());
+    }
+
+    @Test
+    void onlyAClientThatSavesAllGroupsGetsASnapshotThatNamesSome() {
+        var orders =
+                new Command.CreateKeyspace(
+                        "orders", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
+        apply(new Command.CreateHome(orders, new Route.InGroup(EngineKind.RAFT, Members.NONE)));
+        assertEquals(Status.Code.UNIMPLEMENTED, takeSnapshot().failure());
+        var asked = new Asked<TakeSnapshotResponse>();
+        service.takeSnapshot(
+                TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build(), asked);
+        loop.runPendingTasks();
+        assertEquals(
+                List.of(KeyspaceRoute.newBuilder().setKeyspace("orders").setGroup(2).build()),
+                asked.answer().getOtherGroupsList());
     }
 
     @Test
@@ -297,8 +322,10 @@ final class MaintenanceServiceTest {
     private final class Source implements SnapshotSource {
 
         @Override
-        public void take(Consumer<Optional<Manifest>> then) {
-            then.accept(done(shelf::take));
+        public void take(Consumer<Optional<Taken>> then) {
+            then.accept(
+                    done(shelf::take)
+                            .map(manifest -> new Taken(manifest, shelf.homesIn(manifest))));
         }
 
         @Override

@@ -1,0 +1,130 @@
+package io.quorate.cli;
+
+import io.quorate.client.Groups;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.core.Reason;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Saves group 1, and then each group that its snapshot names, one after the other. */
+final class Backup {
+
+    /** What to do with a state that no majority has confirmed. */
+    enum Unconfirmed {
+        SAVE,
+        REFUSE
+    }
+
+    /** A state was refused. */
+    static final class NotUpToDate extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final KvClient client;
+    private final List<String> endpoints;
+    private final Unconfirmed unconfirmed;
+    private final SortedMap<Integer, SavedSnapshot> saved = new TreeMap<>();
+    private boolean isUpToDate = true;
+
+    Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed) {
+        this.client = client;
+        this.endpoints = new ArrayList<>(endpoints);
+        this.unconfirmed = unconfirmed;
+    }
+
+    /** The snapshots that were written, by group. */
+    SortedMap<Integer, SavedSnapshot> saved() {
+        return saved;
+    }
+
+    /** Whether each of them has all writes that were acknowledged before the backup began. */
+    boolean isUpToDate() {
+        return isUpToDate;
+    }
+
+    void writeTo(OutputStream out) throws IOException {
+        for (var other : writeFirst(out).entrySet()) {
+            Optional<HeldSnapshot> taken = take(other.getKey(), other.getValue());
+            if (taken.isEmpty()) {
+                BackupFile.writeEnded(out);
+                continue;
+            }
+            try (HeldSnapshot held = taken.get()) {
+                judge(held);
+                saved.put(other.getKey(), held.writeTo(out));
+            }
+        }
+        out.flush();
+    }
+
+    /** Returns the other groups, with the names of their keyspaces. */
+    private SortedMap<Integer, String> writeFirst(OutputStream out) throws IOException {
+        KvClient first = client.inGroup(Groups.FIRST);
+        MemberStatus asked = status(first);
+        OptionalLong acknowledged =
+                asked.leader().isEmpty() ? OptionalLong.empty() : acknowledged("default");
+        try (HeldSnapshot held = HeldSnapshot.take(first, asked, acknowledged)) {
+            judge(held);
+            // This member is up, and knows all groups that it has named.
+            endpoints.addFirst(held.address());
+            BackupFile.writeHead(out, held.part().otherGroups().keySet());
+            saved.put(Groups.FIRST, held.writeTo(out));
+            return held.part().otherGroups();
+        }
+    }
+
+    /**
+     * Waits for a leader that is being elected, unless an earlier group had none either.
+     *
+     * @return empty if the group has ended
+     */
+    private Optional<HeldSnapshot> take(int number, String keyspace) {
+        KvClient group = client.inGroup(number);
+        try {
+            boolean mayBeLed = isUpToDate || !status(group).leader().isEmpty();
+            OptionalLong acknowledged = mayBeLed ? acknowledged(keyspace) : OptionalLong.empty();
+            return Optional.of(HeldSnapshot.take(group, status(group), acknowledged));
+        } catch (KvException failed) {
+            if (hasEnded(failed)) return Optional.empty();
+            throw failed;
+        }
+    }
+
+    private static boolean hasEnded(KvException why) {
+        return why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    }
+
+    private void judge(HeldSnapshot held) throws NotUpToDate {
+        isUpToDate &= held.isUpToDate();
+        if (!isUpToDate && unconfirmed == Unconfirmed.REFUSE) throw new NotUpToDate();
+    }
+
+    /** The status of the first endpoint that answers. */
+    private MemberStatus status(KvClient group) {
+        for (int i = 0; ; i++) {
+            try {
+                return HeldSnapshot.await(group.statusAsync(endpoints.get(i)));
+            } catch (KvException down) {
+                if (hasEnded(down) || i == endpoints.size() - 1) throw down;
+            }
+        }
+    }
+
+    /** A revision that includes all acknowledged writes; empty if no majority confirms one. */
+    private OptionalLong acknowledged(String keyspace) {
+        try {
+            return OptionalLong.of(Health.confirmedRevision(client, keyspace));
+        } catch (KvException noMajority) {
+            return OptionalLong.empty();
+        }
+    }
+}
