@@ -59,6 +59,8 @@ final class HostedGroup implements Hosted {
         this.engine =
                 switch (kind) {
                     case RAFT -> RaftParts.engine(node.config(), storage.recovered(), shares.log());
+                    case PAXOS ->
+                            PaxosParts.engine(node.config(), storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);

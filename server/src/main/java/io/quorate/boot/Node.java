@@ -139,7 +139,7 @@ public final class Node implements AutoCloseable {
                         identity(config, storage),
                         new GroupMailbox(loop, GroupId.FIRST, this::status),
                         storage.state()::clusterVersion,
-                        new DigestCodec(new SnapshotCodec(RaftParts.codec())),
+                        new DigestCodec(new SnapshotCodec(PaxosParts.codec(RaftParts.codec()))),
                         new MetPeers(storage.directory().knownPeers()),
                         belonging,
                         Measuring.peers(metrics),

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,20 +26,22 @@ final class Campaign {
      */
     record Result(Counts counts, List<SeedFailed> failures, List<Long> hashes) {}
 
+    private final EngineKind engine;
     private final long firstSeed;
     private final AtomicLong next = new AtomicLong();
     private final long[] hashes;
     private final Counts counts = new Counts();
     private final List<SeedFailed> failures = new ArrayList<>();
 
-    private Campaign(long firstSeed, int seeds) {
+    private Campaign(EngineKind engine, long firstSeed, int seeds) {
+        this.engine = engine;
         this.firstSeed = firstSeed;
         hashes = new long[seeds];
     }
 
     /** Runs so many seeds from a first one on. */
-    static Result run(long firstSeed, int seeds, int threads) {
-        var campaign = new Campaign(firstSeed, seeds);
+    static Result run(EngineKind engine, long firstSeed, int seeds, int threads) {
+        var campaign = new Campaign(engine, firstSeed, seeds);
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             workers.add(Thread.ofPlatform().name("simulation-" + i).start(campaign::work));
@@ -66,7 +70,7 @@ final class Campaign {
             var its = new Counts();
             long hash = 0;
             try {
-                hash = Simulation.run(firstSeed + i, its);
+                hash = Simulation.run(engine, firstSeed + i, its);
             } catch (SeedFailed failed) {
                 if (!goesOnAfter(failed)) return;
             }

@@ -2,6 +2,8 @@ package io.quorate.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.core.engine.EngineKind;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,7 +22,7 @@ final class ClockControlsTest {
     void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation) {
         long seed =
                 LongStream.rangeClosed(1, SEEDS)
-                        .filter(each -> Plan.of(each).swarm().clocks().areGood())
+                        .filter(each -> Plan.of(EngineKind.RAFT, each).swarm().clocks().areGood())
                         .filter(
                                 each ->
                                         run(each, Suspensions.Kind.CLOCKS_STOP_UNEXCUSED)

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.adapter.grpc.digest.DigestCodec;
+import io.quorate.adapter.grpc.paxos.PaxosCodec;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
@@ -14,7 +15,8 @@ import java.util.List;
 /** Encodes and decodes some of the messages as the wire does, and demands that nothing changes. */
 final class CodecCheck {
 
-    private final PeerCodec codec = new DigestCodec(new SnapshotCodec(new RaftCodec()));
+    private final PeerCodec codec =
+            new DigestCodec(new SnapshotCodec(new PaxosCodec(new RaftCodec())));
     private final int everyNth;
     private long messages;
 

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -61,10 +63,10 @@ final class Counts {
     }
 
     /** The wanted situations that were not met. */
-    List<Situation> missed() {
+    List<Situation> missed(EngineKind engine) {
         List<Situation> missed = new ArrayList<>();
         for (Situation situation : Situation.values()) {
-            if (situation.isWanted() && of(situation) == 0) missed.add(situation);
+            if (situation.isWanted(engine) && of(situation) == 0) missed.add(situation);
         }
         return missed;
     }

@@ -81,7 +81,13 @@ final class Founder implements WriteAnswer {
         ask(
                 leader,
                 GroupId.FIRST,
-                new Command.CreateHome(keyspace, new Route.InGroup(EngineKind.RAFT, founders)));
+                new Command.CreateHome(keyspace, new Route.InGroup(engine(), founders)));
+    }
+
+    /** Under Paxos, both engines work side by side. */
+    private EngineKind engine() {
+        boolean isPaxos = world.invariants().kind() == EngineKind.PAXOS && random.nextInt(3) > 0;
+        return isPaxos ? EngineKind.PAXOS : EngineKind.RAFT;
     }
 
     private void end(SimulatedGroup group) {

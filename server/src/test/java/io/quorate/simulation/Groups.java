@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -15,7 +16,9 @@ final class Groups {
 
     Groups(SimulatedGroup.Stage stage, Members first) {
         this.stage = stage;
-        all.add(new SimulatedGroup(stage, GroupId.FIRST, first));
+        all.add(
+                new SimulatedGroup(
+                        stage, GroupId.FIRST, new Route.InGroup(stage.plan().engine(), first)));
     }
 
     SimulatedGroup first() {

@@ -4,6 +4,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
@@ -11,31 +12,29 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.Promise;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.vote.Quorums;
 import io.quorate.replica.ReplicaStatus;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
 /**
- * What must hold after every event: the properties of Raft (Figure 3), those of durability, and
- * that equal revisions are equal states. Each is checked where it can change, in one step.
+ * What must hold after every event: the rules of the group's {@link Protocol}, those of durability,
+ * and that equal revisions are equal states. Each is checked where it can change, in one step.
  */
 final class Invariants {
 
     private final Ledger ledger;
     private final AppliedOrder order;
     private final Counts counts;
-    private final List<Seen> nodes;
+    private final EngineKind kind;
+    private final Protocol protocol;
+    private final List<? extends Seen> nodes;
     private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
-    private final Leaving leaving;
-    private final LiveMemberships memberships;
+
     private IntConsumer whenElected = node -> {};
 
     /**
@@ -43,19 +42,32 @@ final class Invariants {
      * @param first who the group begins with
      * @param order what sessions may count on, on every node
      */
-    Invariants(List<NodeId> ids, Members first, Ledger ledger, AppliedOrder order, Counts counts) {
+    Invariants(
+            EngineKind kind,
+            List<NodeId> ids,
+            Members first,
+            Ledger ledger,
+            AppliedOrder order,
+            Counts counts) {
         this.ledger = ledger;
         this.order = order;
         this.counts = counts;
-        var chains = new ChainMap();
-        nodes = ids.stream().map(id -> new Seen(id, new NodeLog(id.name(), chains))).toList();
-        leaving = new Leaving(nodes);
-        memberships = new LiveMemberships(nodes, first, counts);
+        this.kind = kind;
+        protocol =
+                switch (kind) {
+                    case RAFT -> new RaftProtocol(ids, first, ledger, counts);
+                    case PAXOS -> new PaxosProtocol(ids, first, counts);
+                };
+        nodes = protocol.nodes();
+    }
+
+    EngineKind kind() {
+        return kind;
     }
 
     /** The memberships that may count now. */
-    LiveMemberships memberships() {
-        return memberships;
+    Electorate memberships() {
+        return protocol.electorate();
     }
 
     /** Somebody wants to know who comes to lead, when its turn has ended. */
@@ -65,7 +77,7 @@ final class Invariants {
 
     /** A message leaves. */
     void leaves(int node, NodeId to, PeerMessage message) {
-        leaving.leaves(nodes.get(node), to, message);
+        protocol.leaves(node, to, message);
     }
 
     /** A process begins with what it found. */
@@ -77,7 +89,7 @@ final class Invariants {
                 "%s has applied %s, which nobody ever had",
                 seen.id,
                 base);
-        seen.log.recovered(found, ledger.chainAt(base.index()));
+        protocol.recovered(node, found);
         if (base.index() < seen.applied) counts.saw(Situation.ENTRIES_APPLIED_AGAIN);
         seen.isLeader = false;
         seen.readsOfTurn = 0;
@@ -85,7 +97,6 @@ final class Invariants {
         seen.commit = base.index();
         seen.applied = base.index();
         seen.appliedInState = base.index();
-        seen.deciding = found.members();
         order.beginsBehind(seen.id, base.index());
     }
 
@@ -93,18 +104,16 @@ final class Invariants {
     void input(int node, Engine engine, Input input) {
         Seen seen = nodes.get(node);
         if (input instanceof Input.Read(long ticket)) seen.readsOfTurn = ticket;
-        if (input instanceof Input.TurnEnds()) seen.deciding = engine.bearings().members();
         if (input instanceof Input.Applied(long index)) seen.appliedInState = index;
         if (input instanceof Input.StateGivenUp()) {
             seen.applied = seen.appliedInState;
             order.beginsBehind(seen.id, seen.applied);
         }
-        if (input instanceof Input.SnapshotInstalled(LogId base, Members members)) {
-            installed(seen, base, members);
-        }
+        if (input instanceof Input.SnapshotInstalled(LogId base, Members _)) installed(seen, base);
+        protocol.input(node, engine, input);
     }
 
-    private void installed(Seen seen, LogId base, Members members) {
+    private void installed(Seen seen, LogId base) {
         InvariantViolation.require(
                 base.index() > seen.appliedInState && base.index() <= ledger.applied(),
                 "%s has applied %d, and installs %s, of %d that were ever applied",
@@ -112,7 +121,6 @@ final class Invariants {
                 seen.appliedInState,
                 base,
                 ledger.applied());
-        seen.log.installed(base, members, ledger.chainAt(base.index()));
         if (base.index() > seen.applied) order.beginsBehind(seen.id, base.index());
         seen.applied = Math.max(seen.applied, base.index());
     }
@@ -120,10 +128,10 @@ final class Invariants {
     /** An engine asks for something, which is not done yet. */
     void effect(int node, Engine engine, Effect effect) {
         Seen seen = nodes.get(node);
+        protocol.effect(node, engine, effect);
         switch (effect) {
-            case Effect.Persist persist -> persist(seen, engine, persist);
             case Effect.Apply apply -> {
-                for (Entry entry : apply.entries()) apply(seen, entry);
+                for (Entry entry : apply.entries()) apply(node, seen, entry);
             }
             case Effect.SendOnceDurable promise ->
                     InvariantViolation.require(
@@ -140,6 +148,7 @@ final class Invariants {
                 if (serve.ticket() == seen.readsOfTurn) readAtOnce(seen, engine.status());
             }
             case Effect.Send _,
+                    Effect.Persist _,
                     Effect.Accepted _,
                     Effect.LeadershipEnded _,
                     Effect.RefuseProposals _,
@@ -166,38 +175,22 @@ final class Invariants {
                 leaders.lastEntry());
     }
 
-    /** Leader Append-Only: "a leader never overwrites or deletes entries in its log". */
-    private void persist(Seen seen, Engine engine, Effect.Persist persist) {
-        long lastIndex = seen.log.lastIndex();
-        Members before = seen.log.members();
-        long cutFrom = seen.log.handed(persist);
-        if (!seen.log.members().equals(before)) memberships.changed(seen, engine.status());
-        if (cutFrom == 0) return;
-        if (cutFrom <= lastIndex) counts.saw(Situation.SUFFIX_TRUNCATED);
-        InvariantViolation.require(
-                cutFrom > seen.commit,
-                "%s cuts its log from %d, and has committed %d",
-                seen.id,
-                cutFrom,
-                seen.commit);
-    }
-
     /** Applied is committed, durable here, and next. */
-    private void apply(Seen seen, Entry entry) {
+    private void apply(int node, Seen seen, Entry entry) {
         InvariantViolation.require(
                 entry.index() == seen.applied + 1,
                 "%s applies %s after %d",
                 seen.id,
                 entry.id(),
                 seen.applied);
-        long chain = seen.log.chainAt(entry.index());
+        long chain = protocol.chainOf(node, entry);
         InvariantViolation.require(
-                seen.log.isDurable(entry.index(), chain),
+                protocol.isDurable(node, entry.index()),
                 "%s applies %s, which a crash would lose here",
                 seen.id,
                 entry.id());
         if (entry.index() > ledger.committed()) {
-            ledger.committed(seen.id.name(), seen.log, seen.commit, entry.index());
+            ledger.committed(seen.id.name(), protocol.chains(node), seen.commit, entry.index());
         }
         if (entry.index() > ledger.applied() && entry.payload().equals(Releases.RAISE)) {
             counts.saw(Situation.VERSION_RAISED);
@@ -209,7 +202,7 @@ final class Invariants {
 
     /** The disk has everything of a node up to a ticket; nobody was told yet. */
     void durable(int node, long ticket) {
-        nodes.get(node).log.durable(ticket);
+        protocol.durable(node, ticket);
     }
 
     /** A turn has ended. */
@@ -254,18 +247,14 @@ final class Invariants {
         seen.appliedInState = status.appliedIndex();
         if (isNewLeader) elected(node, seen);
         if (engine.commitIndex() > seen.commit) {
-            ledger.committed(seen.id.name(), seen.log, seen.commit, engine.commitIndex());
+            ledger.committed(
+                    seen.id.name(), protocol.chains(node), seen.commit, engine.commitIndex());
             seen.commit = engine.commitIndex();
-            memberships.committed(seen.log, seen.commit);
-            if (isLeader) committedByLeader(seen);
+            protocol.committed(node);
         }
     }
 
-    /**
-     * Election Safety: "at most one leader can be elected in a given term". Leader Completeness:
-     * "if a log entry is committed in a given term, then that entry will be present in the logs of
-     * the leaders for all higher-numbered terms".
-     */
+    /** Election Safety: "at most one leader can be elected in a given term". */
     private void elected(int node, Seen seen) {
         counts.saw(Situation.LEADER_ELECTED);
         NodeId other = leaders.putIfAbsent(seen.term, seen.id);
@@ -275,92 +264,11 @@ final class Invariants {
                 seen.term,
                 other,
                 seen.id);
-        requireComplete(seen, ledger.committedBefore(seen.term));
-        requireElectedByQuorum(seen);
+        protocol.elected(node);
         for (Seen each : nodes) {
             if (each != seen && each.isLeader) counts.saw(Situation.TWO_NODES_LEAD);
         }
         whenElected.accept(node);
-    }
-
-    /** "A candidate wins an election if it receives votes from a majority" of its own members. */
-    private void requireElectedByQuorum(Seen leader) {
-        Set<NodeId> mayHaveVoted = new TreeSet<>();
-        for (Seen each : nodes) {
-            Promise promise = each.log.durablePromise();
-            boolean isForIt = promise.node().equals(Optional.of(leader.id));
-            if (!each.log.mayHaveVotedIn(leader.term)) continue;
-            if (promise.round() > leader.term || (promise.round() == leader.term && isForIt)) {
-                mayHaveVoted.add(each.id);
-            }
-        }
-        Members members = leader.log.members();
-        InvariantViolation.require(
-                Quorums.of(members).isQuorum(Purpose.ELECT, mayHaveVoted),
-                "%s leads term %d, and only %s can have voted for it of %s",
-                leader.id,
-                leader.term,
-                mayHaveVoted,
-                members);
-    }
-
-    private void requireComplete(Seen leader, long index) {
-        InvariantViolation.require(
-                leader.log.agrees(index, ledger.chainAt(index)),
-                "Leader Completeness: %s leads term %d without the entry %d, which is committed",
-                leader.id,
-                leader.term,
-                index);
-    }
-
-    /**
-     * What a leader commits is on the disks of a quorum, and with all later leaders: a quorum of
-     * the members when it committed, which is the first thing that the end of a turn does. What the
-     * turn appended behind that, the next step of a change it may be, has decided nothing yet.
-     */
-    private void committedByLeader(Seen seen) {
-        ledger.committedIn(seen.term, seen.commit);
-        long chain = seen.log.chainAt(seen.commit);
-        Set<NodeId> holders = new TreeSet<>();
-        for (Seen each : nodes) {
-            // What a node has lost counts as held until it is whole: it elects nobody before.
-            boolean holds = each.log.isDurable(seen.commit, chain) || each.log.isMending();
-            if (holds) holders.add(each.id);
-            if (each.isLeader && each.term > seen.term) requireComplete(each, seen.commit);
-        }
-        InvariantViolation.require(
-                Quorums.of(seen.deciding).isQuorum(Purpose.COMMIT, holders),
-                "%s commits %d, which after a crash only %s would have of %s",
-                seen.id,
-                seen.commit,
-                holders,
-                seen.deciding);
-        requireSafeFromOthers(seen, holders);
-    }
-
-    /**
-     * Nobody who lacks a committed entry can be elected by those who would be there after a crash
-     * of all: committing an entry of an earlier term breaks this before it breaks anything else
-     * (Figure 8).
-     */
-    private void requireSafeFromOthers(Seen leader, Set<NodeId> holders) {
-        for (Seen other : nodes) {
-            if (holders.contains(other.id) || other.log.durableMembers().isEmpty()) continue;
-            Set<NodeId> mightVote = new TreeSet<>();
-            LogId last = other.log.durableLast();
-            for (Seen each : nodes) {
-                if (each.log.isMending()) continue;
-                if (each.log.durableLast().compareTo(last) <= 0) mightVote.add(each.id);
-            }
-            InvariantViolation.require(
-                    !Quorums.of(other.log.durableMembers()).isQuorum(Purpose.ELECT, mightVote),
-                    "%s commits %d in term %d, and %s could be elected without it by %s",
-                    leader.id,
-                    leader.commit,
-                    leader.term,
-                    other.id,
-                    mightVote);
-        }
     }
 
     /** A process has ended. */

@@ -10,6 +10,7 @@ import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
@@ -50,7 +51,7 @@ final class InvariantsTest {
         var leases = new Leases(scheduler, operation -> 0, new Recording(scheduler), counts, 1);
         var ledger = new Ledger(nobody, new NumberedChanges(nobody, counts), leases);
         var order = new AppliedOrder(ledger, nobody::operation);
-        return new Invariants(List.of(N1, N2), ALONE, ledger, order, counts);
+        return new Invariants(EngineKind.RAFT, List.of(N1, N2), ALONE, ledger, order, counts);
     }
 
     /** Nobody writes here. */

@@ -12,14 +12,14 @@ import java.util.Optional;
 /** What a message promises to its receiver survives a crash of its sender from then on. */
 final class Leaving {
 
-    private final List<Seen> nodes;
+    private final List<SeenServer> nodes;
 
-    Leaving(List<Seen> nodes) {
+    Leaving(List<SeenServer> nodes) {
         this.nodes = nodes;
     }
 
     /** A message leaves: what it promises must survive a crash. */
-    void leaves(Seen seen, NodeId to, PeerMessage message) {
+    void leaves(SeenServer seen, NodeId to, PeerMessage message) {
         switch (message) {
             case RaftMessage.RequestVote request -> promised(seen, request.term(), seen.id);
             case RaftMessage.RequestVoteReply reply -> {
@@ -41,7 +41,7 @@ final class Leaving {
         }
     }
 
-    private void promised(Seen seen, long term, NodeId whom) {
+    private void promised(SeenServer seen, long term, NodeId whom) {
         Promise durable = seen.log.durablePromise();
         boolean isDurable = durable.round() == term && durable.node().equals(Optional.of(whom));
         InvariantViolation.require(
@@ -54,11 +54,11 @@ final class Leaving {
     }
 
     /** "the voter denies its vote if its own log is more up-to-date" (section 5.4.1). */
-    private void votedFor(Seen voter, NodeId to, long term) {
+    private void votedFor(SeenServer voter, NodeId to, long term) {
         if (voter.log.durablePromise().round() > term) return;
         // It has led already: what the voter holds beyond the candidate came from it.
         if (voter.log.durableLast().term() >= term) return;
-        for (Seen candidate : nodes) {
+        for (SeenServer candidate : nodes) {
             if (!candidate.id.equals(to) || candidate.term != term) continue;
             // Its journal lost records since it asked: it counts no votes until it is mended.
             if (candidate.log.isMending()) continue;
@@ -73,7 +73,7 @@ final class Leaving {
         }
     }
 
-    private void acknowledged(Seen seen, RaftMessage.AppendEntriesReply reply) {
+    private void acknowledged(SeenServer seen, RaftMessage.AppendEntriesReply reply) {
         Promise durable = seen.log.durablePromise();
         InvariantViolation.require(
                 durable.round() >= reply.term(),

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The one true history: what was committed at each index, and what a store is that has applied it.
@@ -116,11 +117,11 @@ final class Ledger {
     }
 
     /** A node holds its log committed up to an index: it is the others' log too. */
-    void committed(String name, NodeLog log, long from, long to) {
+    void committed(String name, LongUnaryOperator log, long from, long to) {
         long known = Math.min(to, committed);
         if (known > from) {
             InvariantViolation.require(
-                    log.chainAt(known) == chains[dense(known)],
+                    log.applyAsLong(known) == chains[dense(known)],
                     "State Machine Safety: %s commits %d, and another entry was committed there"
                             + " or before",
                     name,
@@ -130,7 +131,7 @@ final class Ledger {
             committed++;
             if (dense(committed) >= chains.length)
                 chains = Arrays.copyOf(chains, 2 * chains.length);
-            chains[dense(committed)] = log.chainAt(committed);
+            chains[dense(committed)] = log.applyAsLong(committed);
         }
     }
 

@@ -18,11 +18,11 @@ import java.util.TreeSet;
  * The memberships that may count somewhere now: one at a time is changed, and any two quorums of
  * them intersect.
  */
-final class LiveMemberships {
+final class LiveMemberships implements Electorate {
 
     private record Pair(Members one, Members other) {}
 
-    private final List<Seen> nodes;
+    private final List<SeenServer> nodes;
     private final Counts counts;
 
     /** Whose quorums were tried and intersect; nobody sees the order. */
@@ -37,14 +37,14 @@ final class LiveMemberships {
     /**
      * @param first who the group begins with
      */
-    LiveMemberships(List<Seen> nodes, Members first, Counts counts) {
+    LiveMemberships(List<SeenServer> nodes, Members first, Counts counts) {
         this.nodes = nodes;
         this.counts = counts;
         committed = new NodeLog.Configuration(0, first);
     }
 
     /** A log holds another membership than before. */
-    void changed(Seen seen, EngineStatus now) {
+    void changed(SeenServer seen, EngineStatus now) {
         committed(seen.log, now.commitIndex());
         // A deposed leader may yet change the membership in a log that cannot win any more.
         boolean isLive = !liveIn(seen.log).isEmpty();
@@ -66,60 +66,21 @@ final class LiveMemberships {
         // One that waits to be added knows of nobody, even where it holds a snapshot of the state.
         boolean isKnown = now.members().isEmpty() || now.members().equals(committed.members());
         if (isKnown || now.index() <= committed.index()) return;
-        boolean isRecord = isOfTheSame(committed.members(), now.members());
+        counts.saw(Electorate.change(committed.members(), now.members()));
         committed = now;
         committedChain = log.chainAt(now.index());
-        if (isRecord) counts.saw(Situation.INCARNATIONS_RECORDED);
-        else counts.saw(changeTo(now.members()));
-    }
-
-    /** Whether they differ in nothing but the incarnations that they know. */
-    private static boolean isOfTheSame(Members one, Members other) {
-        return one.phase() == other.phase()
-                && one.ids().equals(other.ids())
-                && one.voters().equals(other.voters())
-                && one.target().equals(other.target());
-    }
-
-    private static Situation changeTo(Members now) {
-        return switch (now.phase()) {
-            case CATCHING_UP -> Situation.MEMBERS_CATCH_UP;
-            case JOINT -> Situation.MEMBERS_DECIDE_JOINTLY;
-            case SETTLED -> Situation.CONFIGURATION_CHANGED;
-        };
-    }
-
-    /**
-     * Whether these nodes can decide under every membership that may yet count: one that is
-     * committed, or stands behind it in some log; of one that is changing, the one it changes to as
-     * well.
-     */
-    boolean isQuorumOfAllThatCount(Set<NodeId> these) {
-        for (Members members : thatCount()) {
-            if (!Quorums.of(members).isQuorum(Purpose.ELECT, these)) return false;
-        }
-        return true;
     }
 
     /** The last membership that is committed; nobody, if the first one was never changed. */
-    Members committedMembers() {
+    @Override
+    public Members committedMembers() {
         return committed.members();
     }
 
-    /** Whether it is certain that a node was removed, and nobody waits for it any more. */
-    boolean isCommittedAsRemoved(NodeId node) {
-        return committed.members().isRemoved(node);
-    }
-
-    /** Whether a node is in a membership that may yet count. */
-    boolean mayCount(NodeId node) {
-        return committed.members().find(node).isPresent()
-                || thatCount().stream().anyMatch(members -> members.find(node).isPresent());
-    }
-
-    private List<Members> thatCount() {
+    @Override
+    public List<Members> thatCount() {
         List<Members> all = new ArrayList<>();
-        for (Seen each : nodes) {
+        for (SeenServer each : nodes) {
             for (NodeLog.Configuration known : liveIn(each.log)) {
                 Members members = known.members();
                 if (members.isEmpty()) continue;
@@ -166,7 +127,7 @@ final class LiveMemberships {
 
     private List<Members> distinct() {
         List<Members> distinct = new ArrayList<>();
-        for (Seen each : nodes) {
+        for (SeenServer each : nodes) {
             for (NodeLog.Configuration known : liveIn(each.log)) {
                 Members members = known.members();
                 if (!members.isEmpty() && !distinct.contains(members)) distinct.add(members);

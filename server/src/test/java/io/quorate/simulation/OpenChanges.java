@@ -1,9 +1,10 @@
 package io.quorate.simulation;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Target;
-import io.quorate.core.vote.MajorityMembership;
+import io.quorate.core.vote.Quorums;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ final class OpenChanges {
 
     /** Whether these nodes can decide once a change is through. */
     static boolean canDecide(Target target, Set<NodeId> nodes) {
-        return MajorityMembership.ofVoters(target.voters().keySet()).isQuorum(Purpose.ELECT, nodes);
+        Members members = Members.ofVoters(target.voters()).towards(target).settled();
+        return Quorums.of(members).isQuorum(Purpose.ELECT, nodes);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Target;
@@ -93,6 +94,8 @@ final class Operator {
         Target now = members.target();
         List<NodeId> lost = lost(now);
         if (!lost.isEmpty() && random.nextInt(3) > 0) return withoutLost(members, any(lost));
+        if (mayChangeWriteQuorum(members) && random.nextInt(3) == 0)
+            return Optional.of(new MembershipChange.WriteQuorum(random.nextInt(4)));
         boolean isOneBad = now.ids().stream().anyMatch(this::isRotten);
         return switch (random.nextInt(isOneBad ? 4 : 9)) {
             case 0, 1, 2 -> addition(members);
@@ -101,6 +104,13 @@ final class Operator {
             case 6 -> move(any(now.ids()));
             default -> removal(now);
         };
+    }
+
+    private boolean mayChangeWriteQuorum(Members members) {
+        return world.invariants().kind() == EngineKind.PAXOS
+                && !world.swarm().hasGroups()
+                && !members.isChanging()
+                && members.voters().size() > 3;
     }
 
     private List<NodeId> lost(Target now) {

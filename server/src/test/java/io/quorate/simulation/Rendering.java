@@ -4,6 +4,7 @@ import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.paxos.PaxosMessage;
 import io.quorate.core.raft.RaftMessage;
 
 import java.util.List;
@@ -29,6 +30,16 @@ final class Rendering {
                             + ", heldByAll="
                             + append.heldByAll()
                             + "]";
+            case PaxosMessage.Accept it ->
+                    "Accept[round=%s, values=%s, learned=%s, opening=%s, readRound=%s]"
+                            .formatted(
+                                    it.round(),
+                                    entries(it.values()),
+                                    it.learned(),
+                                    it.opening(),
+                                    it.readRound());
+            case PaxosMessage.Values it ->
+                    "Values[learned=" + it.learned() + ", " + entries(it.values()) + "]";
             case Effect.Persist persist -> "Persist[" + persist.ticket() + records(persist) + "]";
             case Addressed(GroupId group, var message) -> "g" + group.value() + " " + of(message);
             case List<?> several -> several(several);

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,8 +20,11 @@ final class Replay {
     private Replay() {}
 
     /** The command that replays a seed. */
-    static String command(long seed) {
-        return "mvn -pl server -am test -Psim -Dsim.seed=" + seed;
+    static String command(EngineKind engine, long seed) {
+        return "mvn -pl server -am test -Psim -Dsim.engine="
+                + engine.word()
+                + " -Dsim.seed="
+                + seed;
     }
 
     /**
@@ -28,11 +33,13 @@ final class Replay {
      * @param log where all events are written to
      * @return what happened, for people; empty if nothing was wrong
      */
-    static Optional<String> of(long seed, Optional<Path> log) throws IOException {
+    static Optional<String> of(EngineKind engine, long seed, Optional<Path> log)
+            throws IOException {
         try (PrintWriter all = writer(log)) {
             var last = new ArrayDeque<String>();
             try {
                 Simulation.tell(
+                        engine,
                         seed,
                         new Counts(),
                         line -> {
@@ -46,7 +53,7 @@ final class Replay {
                 last.forEach(line -> text.append(line).append('\n'));
                 failed.getCause().printStackTrace(new PrintWriter(text, true));
                 text.append(failed.getMessage()).append("\nreplay it with: ");
-                text.append(command(seed)).append('\n');
+                text.append(command(engine, seed)).append('\n');
                 return Optional.of(text.toString());
             }
         }

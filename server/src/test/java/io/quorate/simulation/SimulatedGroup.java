@@ -7,7 +7,6 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ final class SimulatedGroup {
     private int keyspace = Keyspaces.DEFAULT;
     private int guests;
 
-    SimulatedGroup(Stage stage, GroupId id, Members first) {
+    SimulatedGroup(Stage stage, GroupId id, Route.InGroup route) {
         plan = stage.plan();
         Swarm swarm = plan.swarm();
         Scheduler scheduler = stage.scheduler();
@@ -59,7 +58,9 @@ final class SimulatedGroup {
         var ledger = new Ledger(answers, answers.numberedChanges(), leases);
         answers.compareWith(ledger.state());
         var order = new AppliedOrder(ledger, answers::operation);
-        var invariants = new Invariants(stage.ids(), first, ledger, order, counts);
+        var invariants =
+                new Invariants(
+                        route.engine(), stage.ids(), route.founders(), ledger, order, counts);
         world =
                 new World(
                         id,
@@ -76,7 +77,7 @@ final class SimulatedGroup {
 
     /** The group of a home. */
     SimulatedGroup(Stage stage, Home home) {
-        this(stage, home.group(), ((Route.InGroup) home.route()).founders());
+        this(stage, home.group(), (Route.InGroup) home.route());
         keyspace = home.keyspace().id();
         world.ledger().state().found(home);
         world.saw(Situation.GROUP_MADE);
@@ -98,7 +99,7 @@ final class SimulatedGroup {
         return watchers;
     }
 
-    LiveMemberships memberships() {
+    Electorate memberships() {
         return world.invariants().memberships();
     }
 

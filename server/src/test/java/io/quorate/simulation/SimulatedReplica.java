@@ -9,7 +9,6 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Recovered;
-import io.quorate.core.raft.RaftEngine;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.Arrival;
@@ -83,7 +82,8 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
                 ObservedEngine.of(
                         host,
                         world,
-                        new RaftEngine(
+                        Engines.make(
+                                world.invariants().kind(),
                                 Settings.of(host, world),
                                 host.id(),
                                 recovered,

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -18,8 +20,8 @@ public final class Simulation {
      * @return the hash of all that happened
      * @throws SeedFailed if something that must hold does not
      */
-    static long run(long seed, Counts counts) throws SeedFailed {
-        return run(seed, Plan.of(seed), counts, Trace.silent());
+    static long run(EngineKind engine, long seed, Counts counts) throws SeedFailed {
+        return run(seed, Plan.of(engine, seed), counts, Trace.silent());
     }
 
     /**
@@ -27,14 +29,15 @@ public final class Simulation {
      *
      * @throws SeedFailed if something that must hold does not
      */
-    static long tell(long seed, Counts counts, Consumer<String> lines) throws SeedFailed {
-        return run(seed, Plan.of(seed), counts, Trace.told(lines));
+    static long tell(EngineKind engine, long seed, Counts counts, Consumer<String> lines)
+            throws SeedFailed {
+        return run(seed, Plan.of(engine, seed), counts, Trace.told(lines));
     }
 
     /** Runs a seed by a changed plan, and returns the violation that the checks found. */
     static Optional<String> violation(long seed, UnaryOperator<Plan> change) {
         try {
-            run(seed, change.apply(Plan.of(seed)), new Counts(), Trace.silent());
+            run(seed, change.apply(Plan.of(EngineKind.RAFT, seed)), new Counts(), Trace.silent());
             return Optional.empty();
         } catch (SeedFailed seen) {
             return Optional.of(seen.getMessage());

@@ -1,5 +1,7 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import java.util.Optional;
  *   sim.seeds      how many; 1,000 if nothing is said
  *   sim.firstSeed  the first of them; 1 if nothing is said
  *   sim.seed       this one alone, told event by event if it fails
- *   sim.engine     raft, the only one there is
+ *   sim.engine     raft or paxos; raft if nothing is said
  *   sim.threads    how many run at once; all processors if nothing is said
  *   sim.log        a file for all events of sim.seed
  *   sim.results    a file to which the counts are added as one line
@@ -44,40 +46,47 @@ public final class SimulationMain {
 
     /** Runs what the properties say. Answers whether all was well. */
     static boolean isGood() throws IOException {
-        String engine = System.getProperty("sim.engine", "raft");
-        if (!engine.equals("raft")) throw new IllegalArgumentException("no engine " + engine);
+        String word = System.getProperty("sim.engine", "raft");
+        EngineKind engine =
+                EngineKind.named(word)
+                        .orElseThrow(() -> new IllegalArgumentException("no engine " + word));
         Long seed = Long.getLong("sim.seed");
-        return seed == null ? runMany() : runOne(seed);
+        return seed == null ? runMany(engine) : runOne(engine, seed);
     }
 
-    private static boolean runOne(long seed) throws IOException {
+    private static boolean runOne(EngineKind engine, long seed) throws IOException {
         Optional<String> failure =
-                Replay.of(seed, Optional.ofNullable(System.getProperty("sim.log")).map(Path::of));
+                Replay.of(
+                        engine,
+                        seed,
+                        Optional.ofNullable(System.getProperty("sim.log")).map(Path::of));
         System.out.println(failure.orElse("seed " + seed + ": nothing is wrong"));
         return failure.isEmpty();
     }
 
-    private static boolean runMany() throws IOException {
+    private static boolean runMany(EngineKind engine) throws IOException {
         long first = Long.getLong("sim.firstSeed", 1);
         int seeds = Integer.getInteger("sim.seeds", 1_000);
         int processors = Runtime.getRuntime().availableProcessors();
         int threads = Integer.getInteger("sim.threads", processors);
         long began = System.nanoTime();
-        Campaign.Result result = Campaign.run(first, seeds, threads);
+        Campaign.Result result = Campaign.run(engine, first, seeds, threads);
         long seconds = (System.nanoTime() - began) / 1_000_000_000;
         System.out.printf("seeds %d to %d in %d s%n", first, first + seeds - 1, seconds);
         System.out.print(result.counts().report());
         write(result);
         for (SeedFailed failed : result.failures()) {
             System.out.println(failed.getMessage());
-            System.out.println("  replay it with: " + Replay.command(failed.seed()));
+            System.out.println("  replay it with: " + Replay.command(engine, failed.seed()));
         }
         if (!result.failures().isEmpty()) {
             long firstFailed = result.failures().getFirst().seed();
-            System.out.print(Replay.of(firstFailed, Optional.empty()).orElse("it does not repeat"));
+            System.out.print(
+                    Replay.of(engine, firstFailed, Optional.empty()).orElse("it does not repeat"));
         }
-        boolean metAll = seeds < SEEDS_FOR_EVERY_SITUATION || result.counts().missed().isEmpty();
-        if (!metAll) System.out.println("never met: " + result.counts().missed());
+        boolean metAll =
+                seeds < SEEDS_FOR_EVERY_SITUATION || result.counts().missed(engine).isEmpty();
+        if (!metAll) System.out.println("never met: " + result.counts().missed(engine));
         return result.failures().isEmpty() && metAll;
     }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.engine.EngineKind;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,19 +37,21 @@ final class SimulationTest {
 
     @Test
     void everySeedKeepsEveryPromiseAndRunsRepeatInAnotherProcess() throws Exception {
+        EngineKind engine = EngineKind.RAFT;
         long first = firstSeed();
         System.out.printf("simulation: seeds %d to %d%n", first, first + SEEDS - 1);
         Path hashes = directory.resolve("hashes");
         Process other = inAnotherProcess(first, hashes);
-        Campaign.Result result = Campaign.run(first, SEEDS, THREADS);
+        Campaign.Result result = Campaign.run(engine, first, SEEDS, THREADS);
         int otherExit = other.waitFor();
         System.out.print(result.counts().report());
         for (SeedFailed failed : result.failures()) {
-            System.out.println(failed.getMessage() + "; " + Replay.command(failed.seed()));
+            System.out.println(failed.getMessage() + "; " + Replay.command(engine, failed.seed()));
         }
         if (!result.failures().isEmpty()) {
             long seed = result.failures().getFirst().seed();
-            System.out.print(Replay.of(seed, Optional.empty()).orElse("it does not repeat"));
+            System.out.print(
+                    Replay.of(engine, seed, Optional.empty()).orElse("it does not repeat"));
         }
         assertEquals(List.of(), result.failures());
         assertEquals(0, otherExit, Files.readString(directory.resolve("output")));
@@ -67,7 +71,9 @@ final class SimulationTest {
                 () -> atLeast(10_000, counts.of(Situation.PARTITION), "partitions"),
                 () -> atLeast(1_000, counts.of(Situation.SNAPSHOT_INSTALLED), "installs"),
                 () -> atLeast(500, counts.of(Situation.CONFIGURATION_CHANGED), "changes"),
-                () -> assertEquals(List.of(), counts.missed(), "situations never met"));
+                () ->
+                        assertEquals(
+                                List.of(), counts.missed(EngineKind.RAFT), "situations never met"));
     }
 
     private static void atLeast(long wanted, long had, String what) {

@@ -1,5 +1,9 @@
 package io.quorate.simulation;
 
+import io.quorate.core.engine.EngineKind;
+
+import java.util.Optional;
+
 /**
  * What a run can come into. A campaign counts them; each that is {@link #isWanted wanted} must have
  * been met at least once in a large one, or the faults do not reach what they are meant to.
@@ -72,7 +76,14 @@ enum Situation {
     STORE_STALLED,
     STORE_FLUSHED_BY_ITSELF,
     ENTRIES_APPLIED_AGAIN,
-    SUFFIX_TRUNCATED,
+    SUFFIX_TRUNCATED(EngineKind.RAFT),
+    VALUE_PROPOSED_AGAIN(EngineKind.PAXOS),
+    MEMBERSHIP_PROPOSED_AGAIN(EngineKind.PAXOS),
+    GAP_FILLED(EngineKind.PAXOS),
+    ORPHAN_SKIPPED(EngineKind.PAXOS),
+    CHOSEN_BY_A_MINORITY(EngineKind.PAXOS),
+    PROMISE_IN_PIECES(EngineKind.PAXOS),
+    ACCEPTED_ABOVE_A_GAP(EngineKind.PAXOS),
     ENTRIES_FETCHED_FROM_JOURNAL,
     JOURNAL_ROLLED,
     JOURNAL_COMPACTED,
@@ -130,7 +141,7 @@ enum Situation {
     CALL_WOKEN_BY_ANOTHER,
     LATE_REQUEST_ARRIVED,
     MEMBERS_CATCH_UP,
-    MEMBERS_DECIDE_JOINTLY,
+    MEMBERS_DECIDE_JOINTLY(EngineKind.RAFT),
     MEMBERSHIP_IN_FORCE,
     INCARNATIONS_RECORDED,
     CHANGE_ASKED_FOR,
@@ -215,6 +226,7 @@ enum Situation {
     HOLE_UNDER_SEVERAL_GROUPS;
 
     private final boolean isWanted;
+    private final Optional<EngineKind> onlyUnder;
 
     Situation() {
         this(true);
@@ -222,10 +234,16 @@ enum Situation {
 
     Situation(boolean isWanted) {
         this.isWanted = isWanted;
+        onlyUnder = Optional.empty();
+    }
+
+    Situation(EngineKind engine) {
+        isWanted = true;
+        onlyUnder = Optional.of(engine);
     }
 
     /** Whether a large campaign must meet it. */
-    boolean isWanted() {
-        return isWanted;
+    boolean isWanted(EngineKind engine) {
+        return isWanted && onlyUnder.orElse(engine) == engine;
     }
 }

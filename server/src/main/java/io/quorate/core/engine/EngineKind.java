@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 
 /** The consensus engines. A group keeps its engine for all its life. */
 public enum EngineKind {
-    RAFT;
+    RAFT,
+    PAXOS;
 
     /** Its name in settings, on the wire and on the disk. */
     public String word() {

@@ -2,12 +2,10 @@ package io.quorate.adapter.grpc.raft;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
-import io.quorate.adapter.grpc.transport.Payloads;
-import io.quorate.core.Bytes;
+import io.quorate.adapter.grpc.peer.WireEntries;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.MembersCodec;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
@@ -20,7 +18,6 @@ import io.quorate.core.raft.RaftMessage.Removed;
 import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.RequestVoteReply;
 import io.quorate.core.raft.RaftMessage.TimeoutNow;
-import io.quorate.peer.v1.EntryKind;
 import io.quorate.peer.v1.LogEntry;
 
 import java.util.Arrays;
@@ -115,21 +112,9 @@ public final class RaftCodec implements PeerCodec {
                         .setRound(append.round())
                         .setHeldByAll(append.heldByAll());
         for (Entry entry : append.entries()) {
-            wire.addEntries(
-                    LogEntry.newBuilder()
-                            .setTerm(entry.term())
-                            .setKind(encode(entry.kind()))
-                            .setPayload(Payloads.toWire(entry.payload())));
+            wire.addEntries(WireEntries.encode(entry));
         }
         return wire.build();
-    }
-
-    private static EntryKind encode(Entry.Kind kind) {
-        return switch (kind) {
-            case NO_OP -> EntryKind.NO_OP;
-            case COMMAND -> EntryKind.COMMAND;
-            case MEMBERSHIP -> EntryKind.MEMBERSHIP;
-        };
     }
 
     private static io.quorate.peer.v1.AppendEntriesReply encode(AppendEntriesReply reply) {
@@ -236,30 +221,9 @@ public final class RaftCodec implements PeerCodec {
                                 + body.getTerm());
             }
             lastTerm = term;
-            entries[i] = entry(new LogId(term, prev.index() + 1 + i), wire);
+            entries[i] = WireEntries.decode(new LogId(term, prev.index() + 1 + i), wire);
         }
         return Collections.unmodifiableList(Arrays.asList(entries));
-    }
-
-    private static Entry entry(LogId id, LogEntry wire) throws MalformedMessage {
-        return switch (wire.getKind()) {
-            case NO_OP -> {
-                if (!wire.getPayload().isEmpty()) {
-                    throw new MalformedMessage("a no-op with a payload");
-                }
-                yield Entry.noOp(id.term(), id.index());
-            }
-            case COMMAND -> new Entry(id, Entry.Kind.COMMAND, Payloads.fromWire(wire.getPayload()));
-            case MEMBERSHIP -> {
-                Bytes payload = Payloads.fromWire(wire.getPayload());
-                if (MembersCodec.read(payload).isEmpty()) {
-                    throw new MalformedMessage("not a membership, of " + payload.size() + " bytes");
-                }
-                yield new Entry(id, Entry.Kind.MEMBERSHIP, payload);
-            }
-            case ENTRY_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                    throw new MalformedMessage("entry kind " + wire.getKindValue());
-        };
     }
 
     private static AppendEntriesReply decode(io.quorate.peer.v1.AppendEntriesReply body)

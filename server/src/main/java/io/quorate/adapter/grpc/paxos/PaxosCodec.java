@@ -1,0 +1,231 @@
+package io.quorate.adapter.grpc.paxos;
+
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.WireEntries;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.paxos.PaxosMessage;
+import io.quorate.core.paxos.PaxosMessage.Accept;
+import io.quorate.core.paxos.PaxosMessage.Accepted;
+import io.quorate.core.paxos.PaxosMessage.Poll;
+import io.quorate.core.paxos.PaxosMessage.PollReply;
+import io.quorate.core.paxos.PaxosMessage.Prepare;
+import io.quorate.core.paxos.PaxosMessage.Promise;
+import io.quorate.core.paxos.PaxosMessage.ReadIndex;
+import io.quorate.core.paxos.PaxosMessage.ReadIndexReply;
+import io.quorate.core.paxos.PaxosMessage.Refused;
+import io.quorate.core.paxos.PaxosMessage.Removed;
+import io.quorate.core.paxos.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.PaxosMessage.Want;
+import io.quorate.core.paxos.Run;
+import io.quorate.core.paxos.Span;
+import io.quorate.core.paxos.Vote;
+import io.quorate.peer.v1.LogEntry;
+import io.quorate.peer.v1.PaxosAccept;
+import io.quorate.peer.v1.PaxosAccepted;
+import io.quorate.peer.v1.PaxosPollReply;
+import io.quorate.peer.v1.PaxosPrepare;
+import io.quorate.peer.v1.PaxosPromise;
+import io.quorate.peer.v1.PaxosReadIndexReply;
+import io.quorate.peer.v1.PaxosRefused;
+import io.quorate.peer.v1.PaxosValues;
+import io.quorate.peer.v1.SlotRun;
+import io.quorate.peer.v1.SlotSpan;
+import io.quorate.peer.v1.SlotValues;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Translates the messages of Paxos. It refuses what has no form, and the engine checks the numbers.
+ */
+public final class PaxosCodec implements PeerCodec {
+
+    /**
+     * The longest list in a message: more than a node sends, and few enough for the memory here.
+     */
+    static final int ITEMS_MAX = 1 << 18;
+
+    private final PeerCodec others;
+
+    /**
+     * @param others translates all other messages
+     */
+    public PaxosCodec(PeerCodec others) {
+        this.others = others;
+    }
+
+    @Override
+    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
+        if (!(message instanceof PaxosMessage paxos)) return others.encode(group, message);
+        return io.quorate.peer.v1.PeerMessage.newBuilder()
+                .setGroup(group.value())
+                .setPaxos(toWire(paxos))
+                .build();
+    }
+
+    private static io.quorate.peer.v1.PaxosMessage.Builder toWire(PaxosMessage message) {
+        var wire = io.quorate.peer.v1.PaxosMessage.newBuilder();
+        return switch (message) {
+            case Poll it -> wire.setPoll(it.attempt());
+            case PollReply it ->
+                    wire.setPollReply(
+                            PaxosPollReply.newBuilder()
+                                    .setAttempt(it.attempt())
+                                    .setWilling(it.isWilling())
+                                    .setPromised(it.promised())
+                                    .setLearned(it.learned()));
+            case Prepare it ->
+                    wire.setPrepare(
+                            PaxosPrepare.newBuilder()
+                                    .setRound(it.round())
+                                    .setFrom(it.from())
+                                    .setInherits(it.inherits()));
+            case Promise it -> {
+                var body = PaxosPromise.newBuilder().setRound(it.round()).setFrom(it.from());
+                for (Run run : it.runs()) body.addRuns(toWire(run));
+                yield wire.setPromise(body.setLearned(it.learned()).setMore(it.hasMore()));
+            }
+            case Accept it ->
+                    wire.setAccept(
+                            PaxosAccept.newBuilder()
+                                    .setRound(it.round())
+                                    .setValues(toWire(it.values()))
+                                    .setLearned(it.learned())
+                                    .setOpening(it.opening())
+                                    .setReadRound(it.readRound())
+                                    .setKeptByAll(it.keptByAll()));
+            case Accepted it -> {
+                var body = PaxosAccepted.newBuilder().setRound(it.round());
+                for (Span span : it.slots()) body.addSlots(toWire(span));
+                yield wire.setAccepted(
+                        body.setLearned(it.learned())
+                                .setKept(it.kept())
+                                .setReadRound(it.readRound())
+                                .setLeaseNanos(it.leaseNanos()));
+            }
+            case Refused it ->
+                    wire.setRefused(
+                            PaxosRefused.newBuilder()
+                                    .setRound(it.round())
+                                    .setPromised(it.promised()));
+            case Want it -> wire.setWant(toWire(it.slots()));
+            case Values it ->
+                    wire.setValues(
+                            PaxosValues.newBuilder()
+                                    .setLearned(it.learned())
+                                    .setValues(toWire(it.values())));
+            case ReadIndex it -> wire.setReadIndex(it.context());
+            case ReadIndexReply it -> {
+                var body = PaxosReadIndexReply.newBuilder().setContext(it.context());
+                it.slot().ifPresent(body::setSlot);
+                yield wire.setReadIndexReply(body);
+            }
+            case TakeOver it -> wire.setTakeOver(it.round());
+            case Removed _ -> wire.setRemoved(true);
+        };
+    }
+
+    private static SlotSpan.Builder toWire(Span span) {
+        return SlotSpan.newBuilder().setFirst(span.first()).setLast(span.last());
+    }
+
+    private static SlotRun.Builder toWire(Run run) {
+        return SlotRun.newBuilder()
+                .setSlots(toWire(run.slots()))
+                .setRound(run.vote().round())
+                .setOrigin(run.vote().origin());
+    }
+
+    private static SlotValues.Builder toWire(List<Entry> values) {
+        var wire = SlotValues.newBuilder();
+        for (Entry value : values) wire.addEntries(WireEntries.encode(value));
+        return values.isEmpty() ? wire : wire.setFirst(values.getFirst().index());
+    }
+
+    @Override
+    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
+        if (!message.hasPaxos()) return others.decode(message);
+        if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
+        var wire = message.getPaxos();
+        return switch (wire.getBodyCase()) {
+            case POLL -> new Poll(wire.getPoll());
+            case POLL_REPLY -> {
+                var it = wire.getPollReply();
+                yield new PollReply(
+                        it.getAttempt(), it.getWilling(), it.getPromised(), it.getLearned());
+            }
+            case PREPARE -> {
+                var it = wire.getPrepare();
+                yield new Prepare(it.getRound(), it.getFrom(), it.getInherits());
+            }
+            case PROMISE -> {
+                var it = wire.getPromise();
+                List<Run> runs = bounded(it.getRunsList()).stream().map(PaxosCodec::run).toList();
+                yield new Promise(it.getRound(), it.getFrom(), it.getLearned(), runs, it.getMore());
+            }
+            case ACCEPT -> {
+                var it = wire.getAccept();
+                yield new Accept(
+                        it.getRound(),
+                        values(it.getValues()),
+                        it.getLearned(),
+                        it.getOpening(),
+                        it.getReadRound(),
+                        it.getKeptByAll());
+            }
+            case ACCEPTED -> {
+                var it = wire.getAccepted();
+                yield new Accepted(
+                        it.getRound(),
+                        bounded(it.getSlotsList()).stream().map(PaxosCodec::span).toList(),
+                        it.getLearned(),
+                        it.getKept(),
+                        it.getReadRound(),
+                        it.getLeaseNanos());
+            }
+            case REFUSED ->
+                    new Refused(wire.getRefused().getRound(), wire.getRefused().getPromised());
+            case WANT -> new Want(span(wire.getWant()));
+            case VALUES ->
+                    new Values(wire.getValues().getLearned(), values(wire.getValues().getValues()));
+            case READ_INDEX -> new ReadIndex(wire.getReadIndex());
+            case READ_INDEX_REPLY -> {
+                var it = wire.getReadIndexReply();
+                yield new ReadIndexReply(
+                        it.getContext(),
+                        it.hasSlot() ? OptionalLong.of(it.getSlot()) : OptionalLong.empty());
+            }
+            case TAKE_OVER -> new TakeOver(wire.getTakeOver());
+            case REMOVED -> new Removed();
+            case BODY_NOT_SET -> throw new MalformedMessage("a message of Paxos without a body");
+        };
+    }
+
+    private static Span span(SlotSpan wire) {
+        return new Span(wire.getFirst(), wire.getLast());
+    }
+
+    private static Run run(SlotRun wire) {
+        return new Run(span(wire.getSlots()), new Vote(wire.getRound(), wire.getOrigin()));
+    }
+
+    private static List<Entry> values(SlotValues wire) throws MalformedMessage {
+        var values = new ArrayList<Entry>();
+        for (LogEntry entry : bounded(wire.getEntriesList())) {
+            var id = new LogId(entry.getTerm(), wire.getFirst() + values.size());
+            values.add(WireEntries.decode(id, entry));
+        }
+        return values;
+    }
+
+    private static <T> List<T> bounded(List<T> items) throws MalformedMessage {
+        if (items.size() > ITEMS_MAX) throw new MalformedMessage("a list of " + items.size());
+        return items;
+    }
+}

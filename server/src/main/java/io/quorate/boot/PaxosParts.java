@@ -1,0 +1,35 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.paxos.PaxosCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.Recovered;
+import io.quorate.core.paxos.PaxosConfig;
+import io.quorate.core.paxos.PaxosEngine;
+
+import java.security.SecureRandom;
+import java.util.SplittableRandom;
+
+/** The parts for {@code --engine paxos}: the engine and the codec of its messages. */
+final class PaxosParts {
+
+    private PaxosParts() {}
+
+    static Engine engine(KvdConfig config, Recovered recovered, LogMemory memory) {
+        long timeout = config.consensus().electionTimeout().toNanos();
+        long heartbeat = config.consensus().heartbeat().toNanos();
+        long lease =
+                switch (config.consensus().leaderLease()) {
+                    case ON -> timeout;
+                    case OFF -> 0;
+                };
+        var paxos = new PaxosConfig(timeout, heartbeat, lease, PaxosConfig.Bounds.DEFAULTS);
+        var random = new SplittableRandom(new SecureRandom().nextLong());
+        return new PaxosEngine(paxos, config.id(), recovered, random, memory);
+    }
+
+    static PeerCodec codec(PeerCodec others) {
+        return new PaxosCodec(others);
+    }
+}
