@@ -23,6 +23,44 @@ tests:
     alert_rule_test:
       - alertname: QuorateNoLeader
         eval_time: 3m
+  - name: QuorateGroupHasNoLeader is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_group_has_leader{job="quorate", instance="n1", group="2", keyspace="orders"}'
+        values: "0+0x9"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateGroupHasNoLeader", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateGroupHasNoLeader", alertstate="firing", instance="n1", job="quorate", group="2", keyspace="orders", severity="critical"}'
+            value: 1
+  - name: QuorateGroupHasNoLeader is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_group_has_leader{job="quorate", instance="n1", group="2", keyspace="orders"}'
+        values: "1+0x9"
+    alert_rule_test:
+      - alertname: QuorateGroupHasNoLeader
+        eval_time: 5m
+  - name: QuorateGroupLags is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_group_lag_entries{job="quorate", instance="n1", group="2", keyspace="orders"}'
+        values: "20000+0x9"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateGroupLags", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateGroupLags", alertstate="firing", instance="n1", job="quorate", group="2", keyspace="orders", severity="warning"}'
+            value: 1
+  - name: QuorateGroupLags is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_group_lag_entries{job="quorate", instance="n1", group="2", keyspace="orders"}'
+        values: "9000+0x9"
+    alert_rule_test:
+      - alertname: QuorateGroupLags
+        eval_time: 5m
   - name: QuorateMemberDown is raised
     interval: 1m
     input_series:

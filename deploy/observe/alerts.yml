@@ -11,6 +11,22 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has known no leader for 10 s: no writes there, and no linearizable reads"
+      - alert: QuorateGroupHasNoLeader
+        expr: >-
+          quorate_group_has_leader{group!="1"} == 0
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has known no leader for the keyspace {{ $labels.keyspace }} for 10 s"
+      - alert: QuorateGroupLags
+        expr: >-
+          quorate_group_lag_entries{group!="1"} > 10000
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} or a follower of it is {{ $value | humanize }} entries behind in {{ $labels.keyspace }}"
       - alert: QuorateMemberDown
         expr: >-
           up{job="quorate"} == 0

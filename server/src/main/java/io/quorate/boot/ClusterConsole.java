@@ -7,19 +7,25 @@ import io.quorate.adapter.grpc.asking.OwnKeys;
 import io.quorate.adapter.grpc.asking.OwnWrites;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.JsonText;
+import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.Load;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.PeerMetrics;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.swim.Verdict;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** Collects the content of the console from all members that answer, through the public API. */
+/**
+ * Collects the content of the console from all members that answer, through the public API. Groups,
+ * quorum keyspaces and liveness are this node's view.
+ */
 final class ClusterConsole implements Console {
 
     private final NodeId self;
@@ -30,9 +36,15 @@ final class ClusterConsole implements Console {
     private final OwnWrites writes;
     private final boolean takesChanges;
     private final NodeMetrics metrics;
+    private final Supplier<Census> census;
     private final Happenings happenings;
 
-    ClusterConsole(KvdConfig config, OwnClient client, NodeMetrics metrics, Happenings happenings) {
+    ClusterConsole(
+            KvdConfig config,
+            OwnClient client,
+            NodeMetrics metrics,
+            Supplier<Census> census,
+            Happenings happenings) {
         this.self = config.id();
         this.clusterId = "%016x".formatted(config.cluster().id());
         this.version = Version.current();
@@ -41,6 +53,7 @@ final class ClusterConsole implements Console {
         this.takesChanges = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
         this.browser = new KeyBrowser(new OwnKeys(client));
         this.metrics = metrics;
+        this.census = census;
         this.happenings = happenings;
     }
 
@@ -90,6 +103,8 @@ final class ClusterConsole implements Console {
                         .field("version", version)
                         .field("writes", takesChanges);
         load(json.object("load"), metrics.load()).end();
+        Census now = census.get();
+        new CensusJson(self, json).write(now);
         json.list("members");
         String standing =
                 own.said().stream()
@@ -98,8 +113,11 @@ final class ClusterConsole implements Console {
                         .map(Peer::standing)
                         .findFirst()
                         .orElse("");
-        write(json, own, standing);
-        for (Asked other : others) write(json, other, other.peer().standing());
+        write(json, own, standing, Verdict.ALIVE);
+        for (Asked other : others) {
+            Peer peer = other.peer();
+            write(json, other, peer.standing(), now.liveness().on(new NodeId(peer.id())));
+        }
         json.endList();
         happenings.write(json, "events");
         return json.end().toString();
@@ -118,11 +136,12 @@ final class ClusterConsole implements Console {
                 .end();
     }
 
-    private void write(JsonText json, Asked asked, String standing) {
+    private void write(JsonText json, Asked asked, String standing, Verdict liveness) {
         json.object()
                 .field("id", asked.peer().id())
                 .field("address", asked.peer().clientAddress())
                 .field("standing", standing)
+                .field("liveness", CensusJson.word(liveness))
                 .field("connected", asked.peer().isConnected())
                 .field("up", asked.said().isPresent());
         asked.said().ifPresent(said -> said(json, said));

@@ -1,9 +1,11 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.core.engine.Members;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A resident with everything that it needs on this node. It is opened and closed off the loop. */
 interface Hosted {
@@ -19,6 +21,9 @@ interface Hosted {
 
     /** Whether its store takes no writes until this node is started again. */
     boolean isStoppedByQuota();
+
+    /** The figures of its store; empty if that is closed. Any thread may ask. */
+    Optional<RocksFigures> storeFigures();
 
     /** Begins no more work on its disk. */
     void stopWork();

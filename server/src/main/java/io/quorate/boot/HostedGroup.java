@@ -4,6 +4,9 @@ import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.ServedGroup;
 import io.quorate.adapter.loop.Glimpse;
 import io.quorate.adapter.loop.WatchReads;
+import io.quorate.adapter.metrics.DigestMetrics;
+import io.quorate.adapter.metrics.GroupReading;
+import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Following;
@@ -47,6 +50,7 @@ final class HostedGroup implements Hosted {
     private final Replica replica;
     private final Glimpse<ReplicaStatus> status;
     private final ServedGroup served;
+    private final DigestMetrics.OfGroup digests;
 
     HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
         this.node = node;
@@ -65,9 +69,10 @@ final class HostedGroup implements Hosted {
                         state,
                         new WatchReads(node.pool(), mailbox, node.fatal()),
                         WatchLimits.defaults());
+        this.digests = node.metrics().digests().ofNewGroup();
         var observers =
                 new Observers(
-                        new NodeEvents(id, node.metrics(), node.servers()::setServing),
+                        new NodeEvents(id, node.metrics(), digests, node.servers()::setServing),
                         new Sentences(id, node.happenings()));
         StateWork work = states.work();
         var ports =
@@ -97,6 +102,17 @@ final class HostedGroup implements Hosted {
     /** Any thread may ask. */
     ReplicaStatus status() {
         return status.get();
+    }
+
+    /** On the loop. */
+    GroupReading reading(String keyspace) {
+        return new GroupReading(
+                id, keyspace, replica.status(), served.storage().storeBytes(), digests);
+    }
+
+    @Override
+    public Optional<RocksFigures> storeFigures() {
+        return stores.figures();
     }
 
     ServedGroup served() {

@@ -2,12 +2,16 @@ package io.quorate.boot;
 
 import io.quorate.adapter.grpc.Holdings;
 import io.quorate.adapter.grpc.ServedGroup;
+import io.quorate.adapter.metrics.Census;
+import io.quorate.adapter.metrics.GroupReading;
+import io.quorate.adapter.metrics.RingReading;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.node.Steward;
 
@@ -17,6 +21,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -155,6 +160,24 @@ final class Hosting implements Steward.Host, Holdings {
     @Override
     public List<ServedGroup> groups() {
         return held(HostedGroup.class).map(HostedGroup::served).toList();
+    }
+
+    /** Reads all residents whose keyspaces exist. On the loop. */
+    Census census(SwimStatus liveness) {
+        var groups = new ArrayList<GroupReading>();
+        var rings = new ArrayList<RingReading>();
+        if (held.get(GroupId.FIRST) instanceof HostedGroup first) groups.add(first.reading(""));
+        for (Home home : wanted.directory().homes()) {
+            String keyspace = home.keyspace().name();
+            Hosted hosted = held.get(home.group());
+            if (hosted instanceof HostedGroup group) groups.add(group.reading(keyspace));
+        }
+        return new Census(groups, rings, liveness);
+    }
+
+    /** The group that calls about a keyspace are for. */
+    GroupId groupOf(String keyspace) {
+        return wanted.directory().named(keyspace).map(Home::group).orElse(GroupId.FIRST);
     }
 
     /** The residents of one kind, ascending by group. */

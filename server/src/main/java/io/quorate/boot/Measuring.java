@@ -15,6 +15,8 @@ import io.quorate.core.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Passes figures from the adapters to the metrics, because these do not know each other. */
 final class Measuring {
@@ -102,7 +104,14 @@ final class Measuring {
         return new DiskReading(figures.journalFirstIndex(), figures.journalBytes(), free, size);
     }
 
-    static StoreReading store(RocksFigures figures) {
+    static Optional<StoreReading> stores(Stream<Hosted> residents) {
+        return residents
+                .flatMap(resident -> resident.storeFigures().stream())
+                .map(Measuring::store)
+                .reduce(StoreReading::plus);
+    }
+
+    private static StoreReading store(RocksFigures figures) {
         return new StoreReading(
                 figures.families().stream().map(Measuring::family).toList(),
                 figures.cacheBytes(),

@@ -16,6 +16,7 @@ import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
 import io.quorate.adapter.loop.Glimpse;
 import io.quorate.adapter.loop.NodeLoop;
+import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeReading;
 import io.quorate.core.NodeId;
@@ -23,7 +24,6 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Belonging;
 import io.quorate.replica.Limits;
@@ -70,7 +70,7 @@ public final class Node implements AutoCloseable {
     private final Commons commons;
     private final HostedGroup first;
     private final Lookout lookout;
-    private final Glimpse<SwimStatus> liveness;
+    private final Glimpse<Census> census;
     private final ExecutorService pool;
     private final GrpcPeers peers;
     private final GrpcServers servers;
@@ -180,19 +180,16 @@ public final class Node implements AutoCloseable {
                         config.consensus().engine(),
                         GroupStorage.first(storage));
         this.lookout = new Lookout(commons);
-        this.liveness = new Glimpse<>(eventLoop, lookout::status);
+        this.census = new Glimpse<>(eventLoop, () -> hosting.census(lookout.status()));
         this.ownClient =
                 new OwnClient(
                         consoleLoops,
                         config.cluster().id(),
-                        () -> ownAddress(config.addresses().clientListen()));
-        this.console = new ClusterConsole(config, ownClient, metrics, happenings);
+                        () -> ownAddress(config.addresses().clientListen()),
+                        hosting::groupOf);
+        this.console = new ClusterConsole(config, ownClient, metrics, census, happenings);
 
-        metrics.watch(
-                status().engine().members().ids(),
-                this::status,
-                this::reading,
-                () -> storage.stores().figures().map(Measuring::store));
+        metrics.watch(status().engine().members().ids(), this::status, this::reading);
     }
 
     private Commons commons() {
@@ -274,13 +271,14 @@ public final class Node implements AutoCloseable {
     private NodeReading reading() {
         return new NodeReading(
                 status(),
-                liveness.get(),
+                census.get(),
                 loop.mailboxDepth(),
                 loop.refused() + servers.requestsRefused(),
                 servers.connections(),
                 servers.connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
                 Measuring.calls(servers.calls()),
-                Measuring.disk(first.served().storage(), storage.directory().path()));
+                Measuring.disk(first.served().storage(), storage.directory().path()),
+                Measuring.stores(hosting.held(Hosted.class)));
     }
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {

@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
@@ -26,17 +27,23 @@ final class NodeEvents implements Observer {
     private final Logger log;
 
     private final NodeMetrics metrics;
+    private final DigestMetrics.OfGroup digests;
     private final Consumer<Boolean> leaderKnown;
     private boolean isStalled;
 
     /**
      * @param leaderKnown learns whether this node knows a leader of group 1
      */
-    NodeEvents(GroupId group, NodeMetrics metrics, Consumer<Boolean> leaderKnown) {
+    NodeEvents(
+            GroupId group,
+            NodeMetrics metrics,
+            DigestMetrics.OfGroup digests,
+            Consumer<Boolean> leaderKnown) {
         this.group = group;
         String ofGroup = group.isFirst() ? "" : " group=" + group.value();
         this.log = LoggerFactory.getLogger(NodeEvents.class.getName() + ofGroup);
         this.metrics = metrics;
+        this.digests = digests;
         this.leaderKnown = leaderKnown;
     }
 
@@ -48,15 +55,15 @@ final class NodeEvents implements Observer {
             case Event.LeaderChanged changed -> {
                 String leader = changed.leader().map(NodeId::name).orElse("none");
                 log.info("leader={} term={}", leader, changed.round());
-                if (changed.leader().isPresent()) metrics.leaderChanged();
+                if (changed.leader().isPresent()) metrics.leaderChanged(group);
                 if (group.isFirst()) leaderKnown.accept(changed.leader().isPresent());
             }
             case Event.CampaignBegan began -> {
-                metrics.campaignBegan();
+                if (group.isFirst()) metrics.campaignBegan();
                 log.info("campaign term={} why={}", began.round(), began.why());
             }
             case Event.SteppedDown down -> {
-                metrics.steppedDown();
+                if (group.isFirst()) metrics.steppedDown();
                 log.info("stepped down term={} why={}", down.round(), down.why());
             }
             case Event.MembersChanged changed -> {
@@ -175,21 +182,21 @@ final class NodeEvents implements Observer {
             case DigestEvent.Compared(long index, DigestVerdict verdict) ->
                     compared(index, verdict);
             case DigestEvent.Condemned(var majority) -> {
-                metrics.digests().condemned();
+                digests.condemned();
                 log.error(
                         "this node's data is wrong. The node serves no reads until it has received"
                                 + " the data of {}",
                         majority.isEmpty() ? "a member of the majority" : "one of " + majority);
             }
             case DigestEvent.Replaced _ -> {
-                metrics.digests().replaced();
+                digests.replaced();
                 log.info("this node has received sound data, and serves reads again");
             }
             case DigestEvent.Scrubbed(long bytes, long nanos, var result) -> {
                 switch (result) {
-                    case SOUND -> metrics.digests().scrubbed(bytes);
+                    case SOUND -> digests.scrubbed(bytes);
                     case ROTTEN -> {
-                        metrics.digests().foundRotten(bytes);
+                        digests.foundRotten(bytes);
                         log.error(
                                 "the store is damaged: some rows differ from what this node wrote:"
                                         + " read bytes={}",
@@ -204,9 +211,9 @@ final class NodeEvents implements Observer {
 
     private void compared(long index, DigestVerdict verdict) {
         switch (verdict) {
-            case DigestVerdict.Alike _ -> metrics.digests().alike();
+            case DigestVerdict.Alike _ -> digests.alike();
             case DigestVerdict.Unsound(var nodes, var majority) -> {
-                metrics.digests().differ();
+                digests.differ();
                 log.error(
                         "members have different data index={} unsound={} majority={}",
                         index,
@@ -214,7 +221,7 @@ final class NodeEvents implements Observer {
                         majority);
             }
             case DigestVerdict.Divided _ -> {
-                metrics.digests().divided();
+                digests.divided();
                 log.error(
                         "members have different data index={} and no majority agrees: the cluster"
                                 + " takes no writes. Run 'kvctl digest', and see 'End a division'"
@@ -230,6 +237,7 @@ final class NodeEvents implements Observer {
 
     @Override
     public void applied(int entries, long appliedIndex) {
+        metrics.groups().applied(entries);
         if (isStalled) log.info("the store takes writes again: applied={}", appliedIndex);
         isStalled = false;
     }

@@ -25,14 +25,26 @@ final class ConsoleRoutes {
 
     private static final Map<String, Reply> FILES =
             Map.of(
-                    "/console", file("console.html", "text/html; charset=utf-8"),
-                    "/console/console.css", file("console.css", STYLE),
-                    "/console/console.js", file("console.js", SCRIPT),
-                    "/console/charts.js", file("charts.js", SCRIPT),
-                    "/console/changes.js", file("changes.js", SCRIPT),
-                    "/console/keys.js", file("keys.js", SCRIPT),
-                    "/console/members.js", file("members.js", SCRIPT),
-                    "/console/text.js", file("text.js", SCRIPT));
+                    "/console",
+                    file("console.html", "text/html; charset=utf-8"),
+                    "/console/console.css",
+                    file("console.css", STYLE),
+                    "/console/console.js",
+                    file("console.js", SCRIPT),
+                    "/console/charts.js",
+                    file("charts.js", SCRIPT),
+                    "/console/changes.js",
+                    file("changes.js", SCRIPT),
+                    "/console/groups.js",
+                    file("groups.js", SCRIPT),
+                    "/console/keys.js",
+                    file("keys.js", SCRIPT),
+                    "/console/members.js",
+                    file("members.js", SCRIPT),
+                    "/console/rings.js",
+                    file("rings.js", SCRIPT),
+                    "/console/text.js",
+                    file("text.js", SCRIPT));
 
     private final Console console;
     private final Hosts hosts;

@@ -2,12 +2,12 @@ package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The metrics of digests, recorded once for each comparison or scrub. Safe to share between
- * threads. The two alarms are gauges, which are 1 as long as an operator has to look.
+ * threads. The gauges show the worst group. The two alarms are 1 as long as an operator has to
+ * look.
  */
 public final class DigestMetrics {
 
@@ -15,86 +15,103 @@ public final class DigestMetrics {
     private static final long NEVER = Long.MIN_VALUE;
 
     private final RepairMetrics repairs;
-    private final AtomicInteger unsound;
-    private final AtomicInteger divided;
-    private final AtomicLong comparedNanos;
-    private final AtomicLong scrubbedNanos;
     private final Counter mismatches;
     private final Counter scrubs;
     private final Counter scrubbedBytes;
     private final Counter rotten;
 
-    DigestMetrics(Meters meters, RepairMetrics repairs) {
+    DigestMetrics(Meters meters, RepairMetrics repairs, Supplier<Census> census) {
         this.repairs = repairs;
-        unsound = alarm(meters, "quorate.state.unsound", "1 while this node's state is not shown");
-        divided =
-                alarm(meters, "quorate.states.divided", "1 while states differ, none a majority's");
-        comparedNanos =
-                age(meters, "quorate.digest.age", "Since the members' states were compared");
-        scrubbedNanos = age(meters, "quorate.scrub.age", "Since all of the store was read through");
+        meters.gauge(
+                "quorate.state.unsound",
+                "1 while this node's state is not shown",
+                () -> census.get().max(group -> group.digests().isUnsound ? 1 : 0));
+        meters.gauge(
+                "quorate.states.divided",
+                "1 while states differ, none a majority's",
+                () -> census.get().max(group -> group.digests().isDivided ? 1 : 0));
+        meters.gauge(
+                "quorate.digest.age.seconds",
+                "Since the members' states were compared",
+                () -> census.get().max(group -> secondsSince(group.digests().comparedNanos)));
+        meters.gauge(
+                "quorate.scrub.age.seconds",
+                "Since all of the store was read through",
+                () -> census.get().max(group -> secondsSince(group.digests().scrubbedNanos)));
         mismatches = meters.counter("quorate.digest.mismatches", "Comparisons that differed");
         scrubs = meters.counter("quorate.scrub.runs", "How often all of the store was read");
         scrubbedBytes = meters.counter("quorate.scrub.bytes", "Read of the store by scrubs");
         rotten = meters.counter("quorate.scrub.mismatches", "Scrubs that found other rows");
     }
 
-    private static AtomicInteger alarm(Meters meters, String name, String help) {
-        var value = new AtomicInteger();
-        meters.gauge(name, help, value::get);
-        return value;
+    private static double secondsSince(long nanos) {
+        return nanos == NEVER ? Double.NaN : (System.nanoTime() - nanos) / 1e9;
     }
 
-    private static AtomicLong age(Meters meters, String name, String help) {
-        var since = new AtomicLong(NEVER);
-        meters.gauge(name + ".seconds", help, () -> secondsSince(since));
-        return since;
+    /** Begins the record of a group. It shows in the gauges as long as the census has the group. */
+    public OfGroup ofNewGroup() {
+        return new OfGroup();
     }
 
-    private static double secondsSince(AtomicLong nanos) {
-        long at = nanos.get();
-        return at == NEVER ? Double.NaN : (System.nanoTime() - at) / 1e9;
-    }
+    /** What is known of one group's state. */
+    public final class OfGroup {
 
-    /** A comparison found no difference. */
-    public void alike() {
-        comparedNanos.set(System.nanoTime());
-        divided.set(0);
-    }
+        private volatile boolean isUnsound;
+        private volatile boolean isDivided;
+        private volatile long comparedNanos = NEVER;
+        private volatile long scrubbedNanos = NEVER;
 
-    /** A comparison found states that differ from the majority's or are damaged. */
-    public void differ() {
-        alike();
-        mismatches.increment();
-    }
+        private OfGroup() {}
 
-    /** A comparison found that no majority agrees. */
-    public void divided() {
-        differ();
-        divided.set(1);
-    }
+        boolean isUnsound() {
+            return isUnsound;
+        }
 
-    /** This node's state is wrong. */
-    public void condemned() {
-        unsound.set(1);
-        repairs.condemned();
-    }
+        boolean isDivided() {
+            return isDivided;
+        }
 
-    /** This node has replaced its state with a sound one. */
-    public void replaced() {
-        unsound.set(0);
-        repairs.replaced();
-    }
+        /** A comparison found no difference. */
+        public void alike() {
+            comparedNanos = System.nanoTime();
+            isDivided = false;
+        }
 
-    /** A scrub has read the whole store, and found no damage. */
-    public void scrubbed(long bytes) {
-        scrubs.increment();
-        scrubbedBytes.increment(bytes);
-        scrubbedNanos.set(System.nanoTime());
-    }
+        /** A comparison found states that differ from the majority's or are damaged. */
+        public void differ() {
+            alike();
+            mismatches.increment();
+        }
 
-    /** A scrub has read the whole store, and found damage. */
-    public void foundRotten(long bytes) {
-        scrubbed(bytes);
-        rotten.increment();
+        /** A comparison found that no majority agrees. */
+        public void divided() {
+            differ();
+            isDivided = true;
+        }
+
+        /** This node's state is wrong. */
+        public void condemned() {
+            isUnsound = true;
+            repairs.condemned();
+        }
+
+        /** This node has replaced its state with a sound one. */
+        public void replaced() {
+            isUnsound = false;
+            repairs.replaced();
+        }
+
+        /** A scrub has read the whole store, and found no damage. */
+        public void scrubbed(long bytes) {
+            scrubs.increment();
+            scrubbedBytes.increment((double) bytes);
+            scrubbedNanos = System.nanoTime();
+        }
+
+        /** A scrub has read the whole store, and found damage. */
+        public void foundRotten(long bytes) {
+            scrubbed(bytes);
+            rotten.increment();
+        }
     }
 }

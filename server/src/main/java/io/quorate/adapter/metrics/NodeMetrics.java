@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.replica.ReplicaStatus;
 
 import java.util.Collection;
@@ -39,12 +40,13 @@ public final class NodeMetrics implements AutoCloseable {
     private final DiskMetrics disk = new DiskMetrics(meters, this::reading);
     private final Tables tables = new Tables(meters);
     private final LivenessMetrics liveness =
-            new LivenessMetrics(meters, tables, () -> reading().liveness());
+            new LivenessMetrics(meters, tables, () -> census().liveness());
+    private final GroupMetrics groups = new GroupMetrics(meters, tables, this::census);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
     private final SnapshotMetrics snapshots = new SnapshotMetrics(meters);
     private final RepairMetrics repairs = new RepairMetrics(meters);
-    private final DigestMetrics digests = new DigestMetrics(meters, repairs);
+    private final DigestMetrics digests = new DigestMetrics(meters, repairs, this::census);
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
     private volatile Supplier<NodeReading> source = NodeMetrics::nothingYet;
     private volatile Optional<NodeReading> scraped = Optional.empty();
@@ -92,17 +94,14 @@ public final class NodeMetrics implements AutoCloseable {
      * @param status the replica's status. The thread that runs the turns asks several times a
      *     second, so this must be quick
      * @param now the node's reading; called once for each scrape, by the thread that scrapes
-     * @param store the figures of the state's database
      */
     public void watch(
-            Collection<NodeId> members,
-            Supplier<ReplicaStatus> status,
-            Supplier<NodeReading> now,
-            Supplier<Optional<StoreReading>> store) {
+            Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeReading> now) {
         this.status = status;
         source = now;
         ServerMetrics.bindTo(meters, this::reading);
-        StoreMetrics.bindTo(meters, store);
+        StoreMetrics.bindTo(meters, tables, () -> reading().store());
+        RingMetrics.bindTo(meters, tables, () -> census().rings());
         peers.members(members);
     }
 
@@ -113,6 +112,10 @@ public final class NodeMetrics implements AutoCloseable {
     /** The reading for the current scrape, or a new one. */
     private NodeReading reading() {
         return scraped.orElseGet(source);
+    }
+
+    private Census census() {
+        return reading().census();
     }
 
     private ReplicaStatus status() {
@@ -127,17 +130,18 @@ public final class NodeMetrics implements AutoCloseable {
             pace.note(now, status.get().engine().lastIndex(), disk.walBytesWritten());
     }
 
-    /** This node knows another leader. */
-    public void leaderChanged() {
-        leaderChanges.increment();
+    /** This node knows another leader of a group. */
+    public void leaderChanged(GroupId group) {
+        groups.leaderChanged();
+        if (group.isFirst()) leaderChanges.increment();
     }
 
-    /** This node has begun to campaign. */
+    /** This node has begun to campaign in group 1. */
     public void campaignBegan() {
         campaigns.increment();
     }
 
-    /** This node has stepped down. */
+    /** This node has stepped down in group 1. */
     public void steppedDown() {
         stepDowns.increment();
     }
@@ -171,6 +175,11 @@ public final class NodeMetrics implements AutoCloseable {
     /** The metrics of the other members. */
     public PeerMetrics peers() {
         return peers;
+    }
+
+    /** The metrics of all groups. */
+    public GroupMetrics groups() {
+        return groups;
     }
 
     /** The metrics of the failure detector. */

@@ -5,10 +5,15 @@ import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
-/** The metrics that are read from a node's replica at each scrape. */
+/**
+ * The metrics that are read from a node's replicas at each scrape. Roles and places in the log are
+ * those of group 1, and work is that of all groups.
+ */
 final class ServerMetrics {
 
     private final Meters meters;
@@ -32,10 +37,10 @@ final class ServerMetrics {
     private void roles() {
         role("is.leader", "1 if this node leads", Role.LEADER);
         role("is.learner", "1 if this node gets the log and has no vote", Role.LEARNER);
-        role(
+        any(
                 "is.mending",
                 "1 while the others repair what this node's journal lost: it does not vote",
-                Role.MENDING);
+                GroupReading::isMending);
         engine("has.leader", "1 if this node knows a leader", now -> bit(now.leader().isPresent()));
         engine("term", "Term or ballot round", EngineStatus::round);
         engine("voters", "Members with a vote", now -> now.members().voters().size());
@@ -65,11 +70,11 @@ final class ServerMetrics {
                 "compacted.revision",
                 "The first revision that can be read; 0 if the past was never given up",
                 now -> now.history().compacted());
-        replica(
+        any(
                 "compaction.pending",
                 "1 while rows of the past that is given up are being removed",
-                now -> bit(now.history().removed() < now.history().compacted()));
-        counter(
+                now -> now.replica().history().removed() < now.replica().history().compacted());
+        total(
                 "compaction.removed.changes",
                 "Changes of the past that is given up that this process has removed",
                 now -> now.replica().history().rows());
@@ -80,7 +85,7 @@ final class ServerMetrics {
                 "mailbox.depth",
                 "What the replica's last turn found waiting",
                 NodeReading::mailboxDepth);
-        replica(
+        sum(
                 "proposals.pending",
                 "Writes and changes of members accepted and not answered yet",
                 now -> now.requestsInFlight() - now.underway().reads());
@@ -115,7 +120,7 @@ final class ServerMetrics {
                 "session.reads.waiting",
                 "Reads that wait until this node has come up to their session",
                 Underway::sessionReads);
-        counter(
+        total(
                 "session.waits",
                 "Reads that have had to wait for that",
                 now -> now.replica().underway().sessionWaits());
@@ -127,11 +132,11 @@ final class ServerMetrics {
         meters.gauge(
                 "quorate.snapshot.receive.progress.ratio",
                 "How much is here of the snapshot that comes; NaN if none does",
-                () -> receiving(reading.get().replica().underway()));
+                () -> census().max(group -> receiving(group.replica().underway())));
         meters.gauge(
                 "quorate.scrub.under.way.bytes",
                 "What the scrub under way has read of the store",
-                () -> reading.get().replica().underway().scrubBytes());
+                () -> census().sum(group -> group.replica().underway().scrubBytes()));
     }
 
     private static double receiving(Underway underway) {
@@ -152,8 +157,25 @@ final class ServerMetrics {
         replica(name, help, now -> value.applyAsDouble(now.engine()));
     }
 
-    private void underway(String name, String help, ToDoubleFunction<Underway> value) {
-        replica(name, help, now -> value.applyAsDouble(now.underway()));
+    private void underway(String name, String help, ToLongFunction<Underway> value) {
+        sum(name, help, now -> value.applyAsLong(now.underway()));
+    }
+
+    private void sum(String name, String help, ToLongFunction<ReplicaStatus> value) {
+        gauge(name, help, now -> now.census().sum(group -> value.applyAsLong(group.replica())));
+    }
+
+    private void any(String name, String help, Predicate<GroupReading> isSo) {
+        gauge(name, help, now -> bit(now.census().count(isSo) > 0));
+    }
+
+    private void total(String name, String help, ToLongFunction<GroupReading> value) {
+        var total = new Total<>(() -> census().groups(), GroupReading::id, value);
+        counter(name, help, _ -> total.getAsDouble());
+    }
+
+    private Census census() {
+        return reading.get().census();
     }
 
     private void replica(String name, String help, ToDoubleFunction<ReplicaStatus> value) {

@@ -2,11 +2,12 @@ package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Tags;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The figures of the state's database. NaN while none is open. */
+/** The figures of all stores together. NaN while none is open. */
 final class StoreMetrics {
 
     private final Meters meters;
@@ -17,7 +18,7 @@ final class StoreMetrics {
         this.reading = reading;
     }
 
-    static void bindTo(Meters meters, Supplier<Optional<StoreReading>> reading) {
+    static void bindTo(Meters meters, Tables tables, Supplier<Optional<StoreReading>> reading) {
         var store = new StoreMetrics(meters, reading);
         store.gauge(
                 "quorate.mvcc.db.total.size.in.bytes",
@@ -37,42 +38,24 @@ final class StoreMetrics {
                 "quorate.store.background.errors",
                 "Failed flushes and compactions since the store was opened",
                 StoreReading::backgroundErrors);
-        reading.get()
-                .ifPresent(now -> now.families().forEach(family -> store.family(family.name())));
+        tables.<StoreReading.Family>of(
+                        "quorate.store.",
+                        () -> reading.get().map(StoreReading::families).orElse(List.of()),
+                        family -> Tags.of("family", family.name()))
+                .gauge("keys", "About how many rows the family has", StoreReading.Family::keys)
+                .gauge("file.bytes", "The family's files", StoreReading.Family::fileBytes)
+                .gauge(
+                        "new.files",
+                        "Files of a flush that no compaction has merged",
+                        StoreReading.Family::newFiles)
+                .gauge("memtable.bytes", "Not in files yet", StoreReading.Family::memtableBytes)
+                .gauge(
+                        "compaction.pending.bytes",
+                        "About what compactions have yet to rewrite",
+                        StoreReading.Family::compactionPendingBytes);
     }
 
     private void gauge(String name, String help, ToDoubleFunction<StoreReading> value) {
         meters.gauge(name, help, () -> reading.get().map(value::applyAsDouble).orElse(Double.NaN));
-    }
-
-    private void family(String name) {
-        family(name, "keys", "About how many rows the family has", StoreReading.Family::keys);
-        family(name, "file.bytes", "The family's files", StoreReading.Family::fileBytes);
-        family(
-                name,
-                "new.files",
-                "Files of a flush that no compaction has merged",
-                StoreReading.Family::newFiles);
-        family(name, "memtable.bytes", "Not in files yet", StoreReading.Family::memtableBytes);
-        family(
-                name,
-                "compaction.pending.bytes",
-                "About what compactions have yet to rewrite",
-                StoreReading.Family::compactionPendingBytes);
-    }
-
-    private void family(
-            String family, String name, String help, ToDoubleFunction<StoreReading.Family> value) {
-        meters.gauge(
-                "quorate.store." + name,
-                help,
-                Tags.of("family", family),
-                () ->
-                        reading.get().stream()
-                                .flatMap(now -> now.families().stream())
-                                .filter(its -> its.name().equals(family))
-                                .mapToDouble(value)
-                                .findFirst()
-                                .orElse(Double.NaN));
     }
 }

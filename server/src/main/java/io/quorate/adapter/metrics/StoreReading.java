@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The figures of the state's database.
@@ -20,6 +21,19 @@ public record StoreReading(
         boolean isWriteStopped,
         long backgroundErrors) {
 
+    /** The figures of two databases together. They have the same families, and share one cache. */
+    public StoreReading plus(StoreReading other) {
+        return new StoreReading(
+                IntStream.range(0, families.size())
+                        .mapToObj(i -> families.get(i).plus(other.families.get(i)))
+                        .toList(),
+                Math.max(cacheBytes, other.cacheBytes),
+                flushes + other.flushes,
+                compactions + other.compactions,
+                isWriteStopped || other.isWriteStopped,
+                backgroundErrors + other.backgroundErrors);
+    }
+
     /**
      * A family of rows.
      *
@@ -35,5 +49,17 @@ public record StoreReading(
             long fileBytes,
             long newFiles,
             long memtableBytes,
-            long compactionPendingBytes) {}
+            long compactionPendingBytes) {
+
+        /** New files do not add up: each database stops writes by its own number. */
+        private Family plus(Family other) {
+            return new Family(
+                    name,
+                    keys + other.keys,
+                    fileBytes + other.fileBytes,
+                    Math.max(newFiles, other.newFiles),
+                    memtableBytes + other.memtableBytes,
+                    compactionPendingBytes + other.compactionPendingBytes);
+        }
+    }
 }

@@ -5,8 +5,10 @@
 
 import {draw} from "./charts.js";
 import {takeChanges} from "./changes.js";
+import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
+import {showRings} from "./rings.js";
 import {byId, element, write} from "./text.js";
 
 const MOMENTS_MAX = 120;
@@ -31,6 +33,8 @@ function takeMoment(event) {
   moments.push(now);
   if (moments.length > MOMENTS_MAX) moments.shift();
   showMembers(now, moments.at(-2));
+  showGroups(now, moments.at(-2));
+  showRings(now, moments.at(-2));
   showEvents(now.events);
   takeChanges(now.writes);
   draw(moments, MOMENTS_MAX);

@@ -1,6 +1,8 @@
 // Shows the members, and the condition of the cluster.
 
-import {byId, element, milliseconds, rate, seconds, size, whole, write} from "./text.js";
+import {troubleOfGroups} from "./groups.js";
+import {troubleOfRings} from "./rings.js";
+import {byId, cell, element, milliseconds, rate, rowOf, seconds, size, whole, write} from "./text.js";
 
 // A digest describes a state after one entry. So the page compares two members' digests of the same
 // entry, even if they came at different moments. The newest entry with two digests counts.
@@ -25,12 +27,6 @@ function tone(member) {
   return member.role === "follower" ? "" : "warn";
 }
 
-function cell(row, text, className) {
-  const made = element("td", className, text);
-  row.append(made);
-  return made;
-}
-
 function behind(row, member, commit) {
   const lag = Math.max(0, commit - member.applied);
   const made = cell(row, "");
@@ -45,13 +41,11 @@ function behind(row, member, commit) {
 }
 
 function memberRow(member, commit, node) {
-  const row = element("tr", member.up ? "" : "down");
-  const id = element("th", "id", member.id);
-  id.scope = "row";
-  row.append(id);
-  if (member.id === node) id.append(" ", element("small", "", "this node"));
+  const row = rowOf(member.id, member.up ? "" : "down");
+  if (member.id === node) row.firstChild.append(" ", element("small", "", "this node"));
   const role = cell(row, "");
   role.append(element("span", "pill " + tone(member), member.up ? member.role : "down"));
+  cell(row, member.liveness, "liveness " + member.liveness);
   if (!member.up) {
     const why = cell(row, member.why);
     why.colSpan = 10;
@@ -78,7 +72,7 @@ function names(members) {
 }
 
 // The condition of the cluster in a word, and a sentence that says what it means for clients.
-function judged(members, leader) {
+function judged(members, leader, trouble) {
   const voters = members.filter(one => one.standing === "voter");
   const down = members.filter(one => !one.up);
   const votersUp = voters.filter(one => one.up).length;
@@ -95,6 +89,7 @@ function judged(members, leader) {
   if (!compared.isAlike) {
     return ["states differ", "bad", `The members hold different states at entry ${whole(compared.entry)}.`];
   }
+  if (trouble) return ["partly down", "bad", trouble];
   if (down.length) {
     const spare = votersUp - needed;
     return ["degraded", "warn", `${names(down)} ${down.length === 1 ? "does" : "do"} not answer. `
@@ -126,7 +121,7 @@ export function showMembers(now, before) {
   byId("n-states").title = compared.entry ? `compared at entry ${whole(compared.entry)}` : "";
   byId("cluster").textContent = `cluster ${now.cluster} · seen by ${now.node}`;
   document.title = `Quorate · ${now.node}`;
-  const [word, tint, sentence] = judged(members, leader);
+  const [word, tint, sentence] = judged(members, leader, troubleOfGroups(now) || troubleOfRings(now));
   write("state", word, "pill live " + tint);
   write("notice", sentence, tint);
   byId("notice").hidden = sentence === "";

@@ -9,6 +9,20 @@ export function element(name, className, text) {
   return made;
 }
 
+export function cell(row, text, className) {
+  const made = element("td", className, text);
+  row.append(made);
+  return made;
+}
+
+export function rowOf(title, className) {
+  const row = element("tr", className);
+  const head = element("th", "id", title);
+  head.scope = "row";
+  row.append(head);
+  return row;
+}
+
 export function write(id, text, className) {
   const to = byId(id);
   if (to.textContent !== text) to.textContent = text;
@@ -32,6 +46,12 @@ export function size(bytes) {
 
 export function rate(value) {
   return value < 10 && value > 0 ? value.toFixed(1) : whole(Math.round(value));
+}
+
+// How fast a figure has grown between two moments. It may be undefined in the earlier one.
+export function growth(now, before, figure) {
+  const perSecond = before && (figure(now) - figure(before)) * 1000 / (now.at - before.at);
+  return Number.isFinite(perSecond) && perSecond >= 0 ? rate(perSecond) : "–";
 }
 
 export function milliseconds(value) {

@@ -7,9 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.swim.SwimStatus;
-import io.quorate.core.swim.Verdict;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
@@ -31,14 +30,16 @@ class NodeMetricsTest {
     private static final NodeId N2 = new NodeId("n2");
     private static final NodeId N3 = new NodeId("n3");
 
-    private final AtomicReference<NodeReading> now = new AtomicReference<>(follower());
+    private final AtomicReference<NodeReading> now = new AtomicReference<>();
+    private DigestMetrics.OfGroup digests;
     private NodeMetrics metrics;
 
     @BeforeEach
     void make() {
         metrics = new NodeMetrics(N1, "0.1.0");
-        metrics.watch(
-                List.of(N1, N2, N3), () -> now.get().replica(), now::get, () -> Optional.of(STORE));
+        digests = metrics.digests().ofNewGroup();
+        now.set(follower());
+        metrics.watch(List.of(N1, N2, N3), () -> now.get().replica(), now::get);
     }
 
     @AfterEach
@@ -189,9 +190,9 @@ class NodeMetricsTest {
         metrics.repairs().holeFound();
         metrics.repairs().mended();
         metrics.repairs().fileDamaged();
-        metrics.digests().condemned();
+        digests.condemned();
         assertEquals(1, read("quorate_state_unsound"));
-        metrics.digests().replaced();
+        digests.replaced();
         assertEquals(0, read("quorate_state_unsound"));
         assertEquals(1, read("quorate_repair_journal_holes_total"));
         assertEquals(1, read("quorate_repair_journals_mended_total"));
@@ -210,8 +211,7 @@ class NodeMetricsTest {
 
     @Test
     void eventsAreCounted() {
-        metrics.leaderChanged();
-        metrics.leaderChanged();
+        for (int group : List.of(1, 1, 2)) metrics.leaderChanged(new GroupId(group));
         metrics.proposalsFailed(3);
         metrics.readsFailed(4);
         metrics.sessionWaitsFailed(1);
@@ -219,6 +219,7 @@ class NodeMetricsTest {
         metrics.steppedDown();
         metrics.storeStalled();
         assertEquals(2, read("quorate_server_leader_changes_seen_total"));
+        assertEquals(3, read("quorate_groups_leader_changes_total"));
         assertEquals(3, read("quorate_server_proposals_failed_total"));
         assertEquals(5, read("quorate_server_reads_failed_total"));
         assertEquals(1, read("quorate_server_session_waits_failed_total"));
@@ -257,8 +258,7 @@ class NodeMetricsTest {
                     () -> now.get().replica(),
                     () -> {
                         throw new AssertionError("asked by the thread that takes turns");
-                    },
-                    Optional::empty);
+                    });
             for (int i = 0; i < 10; i++) ofTurns.turnTook(1);
             ofTurns.peers().lag(N2);
         }
@@ -277,42 +277,18 @@ class NodeMetricsTest {
     }
 
     private double read(String series) {
-        return metrics.scrape()
-                .lines()
-                .filter(line -> line.startsWith(series + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no " + series + "\n" + metrics.scrape()));
+        return Readings.value(metrics.scrape(), series);
     }
 
-    private static final StoreReading STORE =
-            new StoreReading(
-                    List.of(
-                            new StoreReading.Family("latest", 1, 10, 1, 5, 0),
-                            new StoreReading.Family("meta", 1, 20, 1, 5, 0)),
-                    7,
-                    0,
-                    2,
-                    true,
-                    0);
-
-    private static NodeReading follower() {
+    private NodeReading follower() {
         var engine =
                 new EngineStatus(
                         Role.FOLLOWER, 3, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
         var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, Underway.NOTHING);
-        return new NodeReading(
-                replica,
-                new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
-                0,
-                0,
-                0,
-                0,
-                new CallsReading(0, 0, 0, 0),
-                new DiskReading(1, 0, 0, 0));
+        return reading(replica);
     }
 
-    private static NodeReading leader() {
+    private NodeReading leader() {
         var matched = new TreeMap<>(Map.of(N2, 100L, N3, 60L));
         var engine =
                 new EngineStatus(Role.LEADER, 7, Optional.of(N1), 90, 100, matched, Members.NONE);
@@ -328,18 +304,11 @@ class NodeMetricsTest {
                         512);
         var replica =
                 new ReplicaStatus(engine, 88, 80, 12, new HistoryStatus(40, 30, 29), underway);
-        return new NodeReading(
-                replica,
-                new SwimStatus(
-                        new TreeMap<>(Map.of(N2, Verdict.ALIVE, N3, Verdict.DEAD)),
-                        List.of(N2),
-                        2,
-                        3),
-                5,
-                6,
-                7,
-                8,
-                new CallsReading(9, 10, 11, 12),
-                new DiskReading(50, 1_000, 3_000, 9_000));
+        return reading(replica);
+    }
+
+    private NodeReading reading(ReplicaStatus replica) {
+        var first = new GroupReading(GroupId.FIRST, "", replica, 0, digests);
+        return Readings.of(List.of(first), List.of());
     }
 }

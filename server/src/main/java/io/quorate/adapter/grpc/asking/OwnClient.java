@@ -1,17 +1,21 @@
 package io.quorate.adapter.grpc.asking;
 
+import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.core.engine.GroupId;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
 import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
 
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +45,7 @@ public final class OwnClient implements AutoCloseable {
 
     private final EventLoopGroup loop;
     private final Supplier<String> self;
+    private final Function<String, GroupId> groupOf;
     private final ClientInterceptor meantForItsCluster;
     private final Map<String, ManagedChannel> channels = new HashMap<>();
     private boolean isClosed;
@@ -48,10 +54,16 @@ public final class OwnClient implements AutoCloseable {
      * @param loop an event loop of its own, so that it takes no time from the replica
      * @param clusterId the cluster to ask, even if another one answers at a member's address
      * @param self this node's client address, once it has one
+     * @param groupOf the group of a keyspace
      */
-    public OwnClient(EventLoopGroup loop, long clusterId, Supplier<String> self) {
+    public OwnClient(
+            EventLoopGroup loop,
+            long clusterId,
+            Supplier<String> self,
+            Function<String, GroupId> groupOf) {
         this.loop = loop;
         this.self = self;
+        this.groupOf = groupOf;
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
         this.meantForItsCluster = MetadataUtils.newAttachHeadersInterceptor(headers);
@@ -127,6 +139,14 @@ public final class OwnClient implements AutoCloseable {
 
     private static String word(String constant) {
         return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    /** A channel whose calls are for the group of a keyspace. */
+    Channel about(String keyspace, Channel member) {
+        var headers = new Metadata();
+        GroupHeader.addTo(headers, groupOf.apply(keyspace).value());
+        return ClientInterceptors.intercept(
+                member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** The channel to this node. */

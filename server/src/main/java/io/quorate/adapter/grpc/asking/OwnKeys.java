@@ -118,10 +118,13 @@ public final class OwnKeys {
                         .setContent(RangeContent.RANGE_CONTENT_KEYS)
                         .build();
         var pages = new Pages();
-        KvGrpc.newStub(client.channel())
-                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .range(request, pages);
+        kv(keyspace).range(request, pages);
         return pages.answer;
+    }
+
+    private KvGrpc.KvStub kv(String keyspace) {
+        return KvGrpc.newStub(client.about(keyspace, client.channel()))
+                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
     /** The smallest key after all keys with this prefix; empty if there is none. */
@@ -153,8 +156,7 @@ public final class OwnKeys {
 
     private CompletionStage<Found> get(Bytes key, RequestContext context) {
         var answer = new OneAnswer<>(OwnKeys::found);
-        KvGrpc.newStub(client.channel())
-                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        kv(context.getKeyspace())
                 .get(
                         GetRequest.newBuilder().setContext(context).setKey(string(key)).build(),
                         answer);

@@ -66,9 +66,7 @@ public final class OwnWrites {
         return send(
                 channel -> {
                     var answer = new OneAnswer<>(OwnWrites::putDone);
-                    KvGrpc.newStub(channel)
-                            .withDeadlineAfter(WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                            .put(request, answer);
+                    kv(keyspace, channel).put(request, answer);
                     return answer.stage();
                 });
     }
@@ -87,9 +85,7 @@ public final class OwnWrites {
         return send(
                 channel -> {
                     var answer = new OneAnswer<>(OwnWrites::deleteDone);
-                    KvGrpc.newStub(channel)
-                            .withDeadlineAfter(WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                            .delete(request, answer);
+                    kv(keyspace, channel).delete(request, answer);
                     return answer.stage();
                 });
     }
@@ -97,6 +93,11 @@ public final class OwnWrites {
     private static Outcome deleteDone(io.quorate.v1.DeleteResponse response) {
         if (response.getDeleted() == 0) return new Outcome.NotDone("there is no such key");
         return new Outcome.Done(response.getHeader().getRevision());
+    }
+
+    private KvGrpc.KvStub kv(String keyspace, Channel member) {
+        return KvGrpc.newStub(client.about(keyspace, member))
+                .withDeadlineAfter(WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
     private static RequestContext context(String keyspace) {

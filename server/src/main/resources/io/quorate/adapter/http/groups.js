@@ -1,0 +1,42 @@
+// Shows the consensus groups: their sums, and those that stand out.
+
+import {byId, cell, counted, element, growth, rowOf, size, whole, write} from "./text.js";
+
+const TONES = {healthy: "good", lagging: "warn", mending: "warn"};
+
+function groupRow(group, now, before) {
+  const revision = moment => moment.groups.standingOut.find(one => one.number === group.number)?.revision;
+  const row = rowOf(group.number);
+  cell(row, group.keyspace || "all others", group.keyspace ? "" : "quiet");
+  cell(row, "").append(element("span", "pill " + (TONES[group.health] || "bad"), group.health));
+  cell(row, group.leader || "none");
+  cell(row, whole(group.term), "n");
+  cell(row, whole(group.revision), "n");
+  cell(row, growth(now, before, revision), "n");
+  cell(row, whole(group.lag), "n");
+  cell(row, size(group.storeBytes), "n");
+  return row;
+}
+
+// A sentence about the worst of the further groups if it takes no writes; otherwise undefined.
+export function troubleOfGroups(now) {
+  const worst = now.groups.standingOut.find(one => one.keyspace && (one.health === "divided" || !one.leader));
+  if (!worst) return undefined;
+  return worst.health === "divided"
+    ? `The members hold different states of ${worst.keyspace}, so it takes no writes.`
+    : `This node knows no leader for ${worst.keyspace}. Its writes and latest reads wait for one.`;
+}
+
+export function showGroups(now, before) {
+  const {held, led, leaderless, storeBytes, standingOut} = now.groups;
+  byId("groups-card").hidden = held < 2;
+  write("groups-sums", [
+    counted(held, "group"),
+    `${led} led by this node`,
+    `${leaderless} without a leader`,
+    `${growth(now, before, moment => moment.groups.revisions)} changes a second`,
+    size(storeBytes),
+    ...held > standingOut.length ? [`these ${standingOut.length} stand out`] : [],
+  ].join(" · "));
+  byId("groups").replaceChildren(...standingOut.map(group => groupRow(group, now, before)));
+}
