@@ -24,6 +24,7 @@ import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Standing;
 import io.quorate.replica.StateWork;
 import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.node.Shares;
 import io.quorate.replica.snapshot.StateShelf;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
@@ -45,6 +46,7 @@ final class HostedGroup implements Hosted {
     private final GroupId id;
     private final StateShelf shelf;
     private final RocksStores stores;
+    private final Shares shares;
     private final Engine engine;
     private final StateThread states;
     private final Replica replica;
@@ -57,9 +59,10 @@ final class HostedGroup implements Hosted {
         this.id = id;
         this.shelf = storage.shelf();
         this.stores = storage.stores();
+        this.shares = node.budgets().shares().another();
         this.engine =
                 switch (kind) {
-                    case RAFT -> RaftParts.engine(node.config(), storage.recovered());
+                    case RAFT -> RaftParts.engine(node.config(), storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
@@ -68,7 +71,8 @@ final class HostedGroup implements Hosted {
                 new WatchHub(
                         state,
                         new WatchReads(node.pool(), mailbox, node.fatal()),
-                        WatchLimits.defaults());
+                        WatchLimits.defaults(),
+                        shares.watches());
         this.digests = node.metrics().digests().ofNewGroup();
         var observers =
                 new Observers(
@@ -85,7 +89,15 @@ final class HostedGroup implements Hosted {
                         work,
                         observers,
                         watches);
-        this.replica = new Replica(node.config().id(), id, engine, state, ports, node.limits());
+        this.replica =
+                new Replica(
+                        node.config().id(),
+                        id,
+                        engine,
+                        state,
+                        ports,
+                        node.budgets().limits(),
+                        shares.rates());
         this.status = new Glimpse<>(node.eventLoop(), replica::status);
         this.served =
                 new ServedGroup(
@@ -133,6 +145,7 @@ final class HostedGroup implements Hosted {
         node.entrance().release(served.watches());
         node.steward().forget(id);
         node.loop().residents().moveOut(id);
+        shares.log().giveBack();
         node.peers().of(id).connect(Members.NONE);
         node.figures().forget(id);
     }
