@@ -93,6 +93,20 @@ public final class Dots {
         return runs;
     }
 
+    /** Each dot of a small set, ascending. */
+    public List<Dot> list() {
+        List<Dot> dots = new ArrayList<>();
+        for (Run run : runs()) {
+            for (long number = run.from; number < run.to; number++) dots.add(new Dot(number));
+        }
+        return dots;
+    }
+
+    /** The highest dot of a set that is not empty. */
+    public Dot last() {
+        return new Dot(bounds[bounds.length - 1] - 1);
+    }
+
     public int runCount() {
         return bounds.length / 2;
     }
@@ -140,6 +154,7 @@ public final class Dots {
 
     /** The union. */
     public Dots with(Dots other) {
+        if (covers(other)) return this;
         return combine(other, (here, there) -> here || there);
     }
 

@@ -143,6 +143,18 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
         return nodes;
     }
 
+    /** The stage of a seat. One that only a later edition has is new. */
+    public Stage stage(int seat) {
+        return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
+    }
+
+    /** Whether this is a later edition of the same ring. */
+    public boolean follows(Ring earlier) {
+        return edition > earlier.edition
+                && secret.equals(earlier.secret)
+                && settings.equals(earlier.settings);
+    }
+
     /** The seat of a holder. */
     public OptionalInt seatOf(NodeId node) {
         for (int index = seats.size() - 1; index >= 0; index--) {

@@ -3,6 +3,8 @@ package io.quorate.core.dynamo;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,27 @@ public record RingStatus(
         long hintBytes,
         List<Peer> peers,
         Map<Count, Long> counts) {
+
+    /** The status of a member with this ledger. Kinds that were not counted are 0. */
+    public static RingStatus of(
+            Ledger ledger, Condition condition, List<Peer> peers, Map<Count, Long> counted) {
+        Map<Count, Long> counts = new EnumMap<>(Count.class);
+        for (Count kind : Count.values()) counts.put(kind, counted.getOrDefault(kind, 0L));
+        Totals totals = ledger.totals();
+        Ledger.Burden burden = ledger.burden();
+        return new RingStatus(
+                ledger.ring(),
+                condition,
+                totals.keys(),
+                totals.conflicts(),
+                totals.bytes(),
+                ledger.clock().listed().size(),
+                burden.changesBytes(),
+                burden.hints(),
+                burden.hintBytes(),
+                peers,
+                Collections.unmodifiableMap(counts));
+    }
 
     /**
      * @param condition as it last reported; empty if it has not

@@ -36,6 +36,14 @@ public final class RowWriter {
         return varint(bytes.size()).raw(bytes);
     }
 
+    /** Any number in eight bytes, the highest byte first. */
+    public RowWriter fixedLong(long number) {
+        reserve(Long.BYTES);
+        BigEndian.putLong(to, at, number);
+        at += Long.BYTES;
+        return this;
+    }
+
     /** Bytes alone. */
     public RowWriter raw(Bytes bytes) {
         reserve(bytes.size());

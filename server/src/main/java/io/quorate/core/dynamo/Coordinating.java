@@ -1,0 +1,144 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, forces it, and only then
+ * sends its row to the other replicas.
+ */
+final class Coordinating {
+
+    /** What a waiting write is taken to cost besides its message. This also bounds their number. */
+    private static final int WAITING_BYTES = 8 << 10;
+
+    private record Waiting(Message.Coordinate write, Errand errand, Agenda.Timer patience) {}
+
+    private final Site site;
+    private final Writing writing;
+    private final Spreading spreading;
+    private final Comparing comparing;
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    Coordinating(Site site, Writing writing, Spreading spreading, Comparing comparing) {
+        this.site = site;
+        this.writing = writing;
+        this.spreading = spreading;
+        this.comparing = comparing;
+    }
+
+    void take(NodeId from, Message.Coordinate write) {
+        long timeout = Math.min(write.timeoutNanos(), Calls.TIMEOUT_NANOS_MAX);
+        Consumer<Reply> answer =
+                reply ->
+                        site.send(from, new Message.Coordinated(write.id(), (Reply.OfWrite) reply));
+        admit(
+                write,
+                new Errand(write.w(), site.agenda.nowNanos() + timeout, write.session(), answer));
+    }
+
+    private void admit(Message.Coordinate write, Errand errand) {
+        Optional<Reply.Refused> obstacle = obstacle(write);
+        if (obstacle.isPresent()) errand.end(obstacle.get());
+        else if (isBehind(write)) await(new Waiting(write, errand, site.agenda.timer()));
+        else write(write, errand);
+    }
+
+    private Optional<Reply.Refused> obstacle(Message.Coordinate write) {
+        if (!site.is(Condition.SERVING)) return Optional.of(Refusals.NOT_SERVING);
+        if (!site.hasRoom()) return Optional.of(Refusals.NO_SPACE);
+        if (!site.takesEdits() || site.holdsTooMuch()) return Optional.of(Refusals.OVERLOADED);
+        int available = site.neighbours.alive(site.ring().replicas()).size();
+        if (write.counting() == Call.Counting.SLOPPY) available += spreading.hintKeepers().size();
+        if (available < write.w()) return Optional.of(Refusals.tooFew(available, write.w()));
+        boolean isLost = site.draft.clock().hasLost(write.session().demandOfWrite());
+        return isLost ? Optional.of(Refusals.LOST) : Optional.empty();
+    }
+
+    private boolean isBehind(Message.Coordinate write) {
+        return !site.draft.clock().seen().covers(write.session().demandOfWrite());
+    }
+
+    private void await(Waiting one) {
+        waiting.add(one);
+        site.hold(WAITING_BYTES + one.write.bytes());
+        one.patience.set(
+                Math.min(Site.SESSION_WAIT_NANOS, one.errand.nanosLeft(site.agenda)),
+                () -> {
+                    release(one);
+                    one.errand.end(Refusals.BEHIND);
+                });
+        comparing.hurry();
+    }
+
+    private void release(Waiting one) {
+        waiting.remove(one);
+        site.hold(-WAITING_BYTES - one.write.bytes());
+        one.patience.cancel();
+    }
+
+    /** Goes on with the writes whose demands the clock now covers. */
+    void clockGrew() {
+        for (Waiting one : List.copyOf(waiting)) {
+            if (isBehind(one.write)) continue;
+            release(one);
+            site.agenda.soon(() -> admit(one.write, one.errand));
+        }
+    }
+
+    private void write(Message.Coordinate write, Errand errand) {
+        Optional<Writing.Written> drafted = writing.draft(write);
+        if (drafted.isEmpty()) errand.end(Refusals.SIBLINGS_FULL);
+        else site.draft.onceKept(() -> spread(write, drafted.get(), errand));
+    }
+
+    private void spread(Message.Coordinate write, Writing.Written written, Errand errand) {
+        var goal = new Spreading.Goal(write.w(), write.counting(), errand.nanosLeft(site.agenda));
+        spreading.write(
+                write.key(),
+                written.row(),
+                written.dot(),
+                goal,
+                copies -> errand.end(reply(write, written, copies)));
+    }
+
+    private Reply reply(
+            Message.Coordinate write, Writing.Written written, Spreading.Copies copies) {
+        var receipt =
+                new Reply.Receipt(
+                        written.dot(),
+                        site.seal.close(write.key(), written.context()),
+                        written.superseded(),
+                        written.row().values().size(),
+                        copies.replicas(),
+                        copies.hints());
+        if (copies.areEnough())
+            return new Reply.Done(receipt, after(write.session(), written.dot()));
+        String why =
+                "only "
+                        + copies.replicas().size()
+                        + " of "
+                        + write.w()
+                        + " replicas took the write in time";
+        return new Reply.Unknown(why, Optional.of(receipt));
+    }
+
+    /**
+     * Adds a dot to a session's floor. The earlier lives of this seat go in too, so that the floor
+     * does not grow by a run with each restart, unless that could hide a lost write in it.
+     */
+    private Session after(Session session, Dot dot) {
+        Clock clock = site.draft.shown().clock();
+        Session with = session.havingWritten(Dots.of(dot).gapless());
+        Dots past = Dots.before(dot.seat(), dot.life());
+        Dots earlier = session.written().within(past);
+        if (earlier.isEmpty() || !clock.seen().covers(past) || clock.hasLost(earlier)) return with;
+        return with.havingWritten(past.without(clock.lost(Dots.NONE)));
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Row;
+
+/**
+ * A filled row that a member outside the ring keeps for a silent replica.
+ *
+ * @param keptMillis when, by the wall clock of that member
+ */
+public record Hint(Id id, Bytes key, Row row, long keptMillis) {
+
+    /** The seat of the replica, and the write that it missed. */
+    public record Id(int seat, Dot dot) {
+
+        public Id {
+            if (seat < 0 || seat >= Dot.SEATS_MAX)
+                throw new IllegalArgumentException("no seat: " + seat);
+        }
+    }
+
+    public int bytes() {
+        return 3 * Long.BYTES + key.size() + row.bytes();
+    }
+}

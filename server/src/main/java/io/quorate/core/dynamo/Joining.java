@@ -1,0 +1,104 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dots;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides whose rows this replica walks, one peer at a time. A replica that is new or has lost
+ * writes serves when it has walked every other holder. It then has each acknowledged write of which
+ * any copy is left, whatever W that write had.
+ */
+final class Joining {
+
+    private final Site site;
+    private final Merging merging;
+    private final Comparing comparing;
+
+    /** The peers that were walked since the last loss. */
+    private final Set<NodeId> walked = new TreeSet<>();
+
+    /** The peers that had the same clock and other values. */
+    private final Set<NodeId> differing = new TreeSet<>();
+
+    private Optional<Walk> walk = Optional.empty();
+
+    Joining(Site site, Merging merging, Comparing comparing) {
+        this.site = site;
+        this.merging = merging;
+        this.comparing = comparing;
+    }
+
+    boolean isWalking() {
+        return walk.isPresent();
+    }
+
+    /** Stops serving, because acknowledged writes may be gone. */
+    void lost(String evidence) {
+        Ledger ledger = site.draft.ledger();
+        boolean isDamaged = ledger.standing() instanceof Ledger.Standing.Damaged;
+        site.draft.change(isDamaged ? ledger : ledger.with(new Ledger.Standing.Incomplete()));
+        if (site.is(Condition.OUTSIDE)) return;
+        walked.clear();
+        walk.ifPresent(Walk::giveUp);
+        site.count(RingStatus.Count.LOSSES);
+        site.note("serves nothing until it has merged the other replicas, because " + evidence);
+        comparing.hurry();
+    }
+
+    void heard(NodeId from, Report its) {
+        if (!site.is(Condition.SERVING) || !site.peers().contains(from)) return;
+        Report own = comparing.own(from);
+        if (!own.seen().covers(its.yours())) {
+            lost(from + " knows of writes that this disk once had");
+        } else if (own.isCalm()
+                && its.digest() != own.digest()
+                && comparing.all(
+                        site.peers(), each -> each.isCalm() && each.seen().equals(own.seen()))) {
+            differing.add(from);
+        }
+    }
+
+    /** Ends a walk that is no longer needed, begins one that is, or begins to serve. */
+    void look() {
+        walk.filter(current -> !needs(current.peer())).ifPresent(Walk::giveUp);
+        if (isWalking() || !site.takesRows()) return;
+        if (isJoining() && walked.containsAll(site.peers())) {
+            site.draft.change(site.draft.ledger().with(new Ledger.Standing.Joined(site.seat())));
+            site.note("has merged the other replicas, and serves");
+        }
+        walk =
+                site.peers().stream()
+                        .filter(peer -> needs(peer) && comparing.of(peer).isPresent())
+                        .findFirst()
+                        .map(peer -> new Walk(site, merging, peer, end -> ended(peer, end)));
+    }
+
+    private boolean isJoining() {
+        return site.draft.ledger().condition(site.self) == Condition.JOINING;
+    }
+
+    private boolean needs(NodeId peer) {
+        if (!site.peers().contains(peer)) return false;
+        if (isJoining()) return !walked.contains(peer);
+        Dots seen = site.draft.clock().seen();
+        return differing.contains(peer)
+                || !comparing.all(List.of(peer), its -> seen.covers(its.unlisted()));
+    }
+
+    void take(Message.Walked answer) {
+        walk.ifPresent(current -> current.take(answer));
+    }
+
+    private void ended(NodeId peer, Walk.End end) {
+        walk = Optional.empty();
+        differing.remove(peer);
+        if (end == Walk.End.COMPLETE) walked.add(peer);
+        comparing.forget(peer);
+        site.agenda.soon(this::look);
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Ring;
+
+import java.util.OptionalInt;
+
+/** What a member stores about its rows. It changes in one batch with them. */
+public record Ledger(Ring ring, Standing standing, Clock clock, Totals totals, Burden burden) {
+
+    /** How far the rows can be trusted. */
+    public sealed interface Standing {
+
+        /** They have every write that was acknowledged for this seat. */
+        record Joined(int seat) implements Standing {}
+
+        /** They agree with the clock, but may lack acknowledged writes. */
+        record Incomplete() implements Standing {}
+
+        /** Some of them are wrong or gone. */
+        record Damaged() implements Standing {}
+    }
+
+    /** What the member keeps for others. */
+    public record Burden(long changesBytes, long hints, long hintBytes) {}
+
+    /** That of an empty store. A founder serves at once, so a new keyspace waits for nobody. */
+    public static Ledger first(Ring ring, NodeId self) {
+        int seat = ring.seatOf(self).orElse(Dot.SEATS_MAX);
+        boolean isFounder = seat < ring.settings().copies();
+        Standing standing = isFounder ? new Standing.Joined(seat) : new Standing.Incomplete();
+        return new Ledger(ring, standing, Clock.NONE, Totals.NONE, new Burden(0, 0, 0));
+    }
+
+    Condition condition(NodeId self) {
+        OptionalInt seat = ring.seatOf(self);
+        if (seat.isEmpty()) return Condition.OUTSIDE;
+        if (standing instanceof Standing.Damaged) return Condition.DAMAGED;
+        if (!ring.stage(seat.getAsInt()).isReplica()) return Condition.LEAVING;
+        boolean hasJoined = standing.equals(new Standing.Joined(seat.getAsInt()));
+        return hasJoined ? Condition.SERVING : Condition.JOINING;
+    }
+
+    Ledger with(Ring next) {
+        return new Ledger(next, standing, clock, totals, burden);
+    }
+
+    Ledger with(Standing next) {
+        return new Ledger(ring, next, clock, totals, burden);
+    }
+
+    Ledger with(Clock next) {
+        return new Ledger(ring, standing, next, totals, burden);
+    }
+
+    Ledger with(Totals next) {
+        return new Ledger(ring, standing, clock, next, burden);
+    }
+
+    private Ledger with(Burden next) {
+        return new Ledger(ring, standing, clock, totals, next);
+    }
+
+    Ledger addingChanges(long bytes) {
+        return with(new Burden(burden.changesBytes + bytes, burden.hints, burden.hintBytes));
+    }
+
+    Ledger addingHints(int count, long bytes) {
+        return with(
+                new Burden(burden.changesBytes, burden.hints + count, burden.hintBytes + bytes));
+    }
+}

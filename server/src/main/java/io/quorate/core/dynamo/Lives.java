@@ -1,0 +1,56 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+
+import java.util.Optional;
+
+/**
+ * Gives this replica's dots. A life is numbered by the second in which it begins, or higher if the
+ * replica knows of such a life already. So the wall clock matters only to a disk that has
+ * forgotten.
+ */
+final class Lives {
+
+    /** The start of 2025. The numbers last until 2091, and then go up by one with each start. */
+    private static final long FIRST_SECOND = 1_735_689_600;
+
+    private static final long BY_CLOCK_MAX = Dot.LIVES - (1 << 26);
+
+    private final Site site;
+    private long life;
+    private Dots given = Dots.NONE;
+
+    Lives(Site site) {
+        this.site = site;
+    }
+
+    /** The dots that this serving replica will never give again. */
+    Dots past() {
+        renew();
+        return Dots.before(site.seat(), life);
+    }
+
+    /** The next dot of this serving replica, unless its seat has none left. */
+    Optional<Dot> next() {
+        renew();
+        if (life >= Dot.LIVES - 1) return Optional.empty();
+        return Optional.of(given.isEmpty() ? Dot.first(site.seat(), life) : given.last().next());
+    }
+
+    void gave(Dot dot) {
+        given = given.with(dot);
+    }
+
+    /** A life lasts while the clock has exactly those of its dots that this process gave. */
+    private void renew() {
+        Clock clock = site.draft.clock();
+        Dots own = Dots.ofSeat(site.seat());
+        Dots current = own.without(Dots.before(site.seat(), life));
+        if (life > 0 && clock.seen().within(current).equals(given)) return;
+        Dots known = clock.seen().with(clock.strays()).with(given).within(own);
+        long byClock = Math.clamp(site.wallMillis() / 1_000 - FIRST_SECOND, 1, BY_CLOCK_MAX);
+        life = Math.max(byClock, known.isEmpty() ? life : known.last().life() + 1);
+        given = Dots.NONE;
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.Row;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** What the members say to each other about a ring. An answer has the id of its question. */
+public sealed interface Message {
+
+    /** Dropped if its sender knows an older ring, so that former replicas find no quorum. */
+    sealed interface Fenced extends Message {}
+
+    /** Dropped unless both have forced the same ring, and so all writes of earlier ones. */
+    sealed interface InStep extends Message {}
+
+    /** Give a write its dot. Never sent twice, and to a second replica only after a refusal. */
+    record Coordinate(
+            long id,
+            Bytes key,
+            Optional<Bytes> value,
+            Dots context,
+            int w,
+            Call.Counting counting,
+            long timeoutNanos,
+            Session session)
+            implements Message {
+
+        int bytes() {
+            return key.size()
+                    + value.orElse(Bytes.EMPTY).size()
+                    + context.bytes()
+                    + session.bytes();
+        }
+    }
+
+    record Coordinated(long id, Reply.OfWrite reply) implements Message {}
+
+    /** Merge a whole filled row, of a write or of a repair. */
+    record Merge(long id, Bytes key, Row row) implements Fenced {}
+
+    /** A serving replica has forced the row. */
+    record Merged(long id) implements Message {}
+
+    /** Show rows to a read whose session demands these dots. */
+    record Fetch(long id, Span span, Dots demand) implements Fenced {}
+
+    /** The rows, and the writes that are known to be lost. */
+    record Fetched(long id, Page page, Dots lost) implements Message {}
+
+    /** The sender does not serve reads. */
+    record Declined(long id) implements Message {}
+
+    record Compare(Report report) implements InStep {}
+
+    record Compared(Report report) implements InStep {}
+
+    /** Send the rows of the first of these dots. */
+    record Pull(Dots wanted) implements Fenced {}
+
+    /** Some wanted dots with their keys, the rows of those keys, and the wanted closed dots. */
+    record Missing(SortedMap<Dot, Bytes> changes, Page page, Dots closed) implements Fenced {}
+
+    /** Send the rows from this key on. A walk begins with no bytes. */
+    record Walk(long id, Bytes from) implements InStep {}
+
+    record Walked(long id, Page page, Dots closed) implements Fenced {}
+
+    record KeepHint(long id, Hint.Id hint, Bytes key, Row row) implements Fenced {}
+
+    record HintKept(long id) implements Message {}
+
+    /** The sender has hints for the receiver. */
+    record HintsWait() implements Message {}
+
+    /** Drop these hints, which are forced here, and send the next. */
+    record TakeHints(List<Hint.Id> taken) implements Message {}
+
+    /** A page of hints; an empty one if none are left. */
+    record Hints(List<Hint> hints) implements Message {}
+
+    /** The sender's ring, which differs from the receiver's. */
+    record NewRing(Ring ring) implements Message {}
+}

@@ -1,0 +1,56 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+
+import java.util.List;
+
+/** Asks the directory for the next step of a change of the ring, at each beat until it is made. */
+final class Moving {
+
+    /** A removed member that is silent for so many beats is given up, with what only it has. */
+    private static final int SILENT_BEATS_MAX = 4;
+
+    private final Site site;
+    private final Comparing comparing;
+
+    Moving(Site site, Comparing comparing) {
+        this.site = site;
+        this.comparing = comparing;
+    }
+
+    void look() {
+        Ring ring = site.ring();
+        propose(new RingChange.Follow());
+        if (site.is(Condition.SERVING)) propose(new RingChange.Joined(site.seat()));
+        if (!ring.replicas().contains(site.self)) return;
+        for (NodeId leaver : ring.at(Ring.Stage.LEAVING)) {
+            if (hasHandedOver(leaver) || isGivenUp(leaver)) {
+                propose(new RingChange.Left(ring.seatOf(leaver).orElseThrow()));
+            }
+        }
+    }
+
+    private boolean hasHandedOver(NodeId leaver) {
+        Dots seen = site.draft.shown().clock().seen();
+        return site.is(Condition.SERVING)
+                && site.ring().at(Ring.Stage.NEW).isEmpty()
+                && comparing.all(List.of(leaver), its -> seen.covers(its.seen()));
+    }
+
+    /** A newcomer that has nothing gives nobody up: the keyspace would come back empty. */
+    private boolean isGivenUp(NodeId leaver) {
+        boolean hasRows =
+                site.ring().stage(site.seat()) == Ring.Stage.FULL
+                        || !site.draft.shown().clock().seen().isEmpty();
+        return hasRows && comparing.silentBeats(leaver) >= SILENT_BEATS_MAX;
+    }
+
+    private void propose(RingChange change) {
+        if (site.ring().after(change, site.neighbours.members()).equals(site.ring())) return;
+        site.emit(new RingEffect.Propose(change));
+        site.stir();
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/** The other members, and which of them to ask first. No promise depends on this being right. */
+final class Neighbours {
+
+    private final NodeId self;
+
+    /** Those that were slow or suspected, the most recent last. */
+    private final List<NodeId> doubted = new ArrayList<>();
+
+    private List<NodeId> members = List.of();
+    private List<NodeId> down = List.of();
+
+    Neighbours(NodeId self) {
+        this.self = self;
+    }
+
+    List<NodeId> members() {
+        return members;
+    }
+
+    void membersAre(List<NodeId> now) {
+        members = List.copyOf(now);
+        doubted.retainAll(members);
+    }
+
+    void downAre(List<NodeId> now) {
+        down = others(now);
+    }
+
+    boolean isDown(NodeId node) {
+        return down.contains(node);
+    }
+
+    void doubt(NodeId node) {
+        if (node.equals(self) || !members.contains(node)) return;
+        doubted.remove(node);
+        doubted.add(node);
+    }
+
+    /** Without this member. */
+    List<NodeId> others(List<NodeId> nodes) {
+        List<NodeId> others = new ArrayList<>(nodes);
+        others.remove(self);
+        return others;
+    }
+
+    /**
+     * Those that do not seem dead, this member first. Members differ in their order of the rest.
+     */
+    List<NodeId> alive(List<NodeId> nodes) {
+        List<NodeId> alive = new ArrayList<>(nodes);
+        Collections.rotate(alive, -(nodes.contains(self) ? nodes : members).indexOf(self));
+        alive.removeAll(down);
+        alive.sort(Comparator.comparingInt(doubted::indexOf));
+        return alive;
+    }
+
+    /** The members that hold nothing of a ring but hints. */
+    List<NodeId> outside(Ring ring) {
+        List<NodeId> outside = new ArrayList<>(members);
+        outside.removeAll(ring.holders());
+        return outside;
+    }
+}

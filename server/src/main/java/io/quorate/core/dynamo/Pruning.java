@@ -1,0 +1,60 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dots;
+
+/**
+ * Drops what this replica keeps for others, once all have forced it or it takes too much room: the
+ * keys of dots, and what is left of deleted rows. A replica that still lacks it needs a walk.
+ */
+final class Pruning {
+
+    private final Site site;
+    private final Merging merging;
+    private final Comparing comparing;
+    private final Agenda.Timer sweeping;
+
+    /** What was pruned when the last sweep began. */
+    private Dots swept = Dots.NONE;
+
+    Pruning(Site site, Merging merging, Comparing comparing) {
+        this.site = site;
+        this.merging = merging;
+        this.comparing = comparing;
+        this.sweeping = site.agenda.timer();
+    }
+
+    void beat() {
+        if (!site.takesRows()) return;
+        Ledger shown = site.draft.shown();
+        boolean isFull = shown.burden().changesBytes() > site.limits.changesBytesMax();
+        Dots unneeded = shown.clock().seen();
+        if (!isFull) {
+            for (NodeId peer : site.neighbours.others(site.ring().replicas())) {
+                unneeded = unneeded.within(comparing.of(peer).map(Report::seen).orElse(Dots.NONE));
+            }
+        }
+        merging.setClock(site.draft.clock().pruning(unneeded));
+        if (sweeping.isSet() || swept.equals(shown.clock().pruned())) return;
+        swept = shown.clock().pruned();
+        sweepSoon(Bytes.EMPTY);
+    }
+
+    private void sweepSoon(Bytes from) {
+        sweeping.set(Site.PAUSE_NANOS, () -> sweep(from));
+    }
+
+    private void sweep(Bytes from) {
+        site.stir();
+        if (!site.takesRows()) {
+            swept = Dots.NONE;
+            return;
+        }
+        var allowance = new Allowance(site.limits);
+        for (Bytes key : site.stored.remains(from)) {
+            sweepSoon(Span.after(key));
+            if (!allowance.takes(merging.sweep(key).bytes())) return;
+        }
+    }
+}

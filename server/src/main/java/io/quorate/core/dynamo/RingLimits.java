@@ -1,0 +1,30 @@
+package io.quorate.core.dynamo;
+
+/**
+ * The sizes of one member's part in a ring.
+ *
+ * @param pageRows the most rows of a page, which bounds the time that one step takes
+ * @param pageBytes the most bytes of a page or a journal entry, unless one row is larger
+ * @param gapsMax the runs of a clock above which only anti-entropy adds more, because every write
+ *     copies the clock
+ * @param changesBytesMax the size at which the list of writes that a replica lacks is given up
+ * @param hintBytesMax the size above which no more hints are kept
+ * @param unkeptBytesMax how much may wait for the journal or the store before writes are refused
+ * @param heldBytesMax how much open requests may hold in memory before more are refused
+ * @param flushBytes how much is applied between two flushes, and so is replayed after a crash
+ */
+public record RingLimits(
+        int pageRows,
+        int pageBytes,
+        int gapsMax,
+        long changesBytesMax,
+        long hintBytesMax,
+        long unkeptBytesMax,
+        long heldBytesMax,
+        long flushBytes) {
+
+    public static RingLimits defaults() {
+        return new RingLimits(
+                256, 1 << 20, 512, 1L << 30, 256L << 20, 16L << 20, 32L << 20, 16L << 20);
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Row;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The port through which the machine reads what it has been told is kept. No method returns more
+ * than a page. A row that cannot be read is never reported as absent, which would mean deleted.
+ */
+public interface Rows {
+
+    /** A stored row is not what was written. */
+    final class Rotten extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final transient Bytes key;
+
+        public Rotten(Bytes key) {
+            super("the row of the key " + key + " fails its checksum");
+            this.key = key;
+        }
+
+        Bytes key() {
+            return key;
+        }
+    }
+
+    /**
+     * A row as it is stored, or {@link Row#NONE}.
+     *
+     * @throws Rotten if it is
+     */
+    Row row(Bytes key);
+
+    /**
+     * The first rows of a span, as a page with this clock.
+     *
+     * @throws Rotten if one of them is
+     */
+    Page page(Span span, Dots seen);
+
+    /** The keys of the first of some listed dots. */
+    SortedMap<Dot, Bytes> changes(Dots listed);
+
+    /** The first keys, from this one on, whose rows have {@linkplain Row#hasRemains remains}. */
+    List<Bytes> remains(Bytes from);
+
+    Optional<Hint> hint(Hint.Id id);
+
+    /** The first hints for a seat. */
+    List<Hint> hints(int seat, int countMax);
+}

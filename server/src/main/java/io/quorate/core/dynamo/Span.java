@@ -1,0 +1,39 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The first keys between two bounds.
+ *
+ * @param to exclusive; no bytes for no end
+ */
+public record Span(Bytes from, Bytes to, int rowsMax) {
+
+    public Span {
+        if (rowsMax < 1) throw new IllegalArgumentException("a span of " + rowsMax + " rows");
+    }
+
+    static Span of(Bytes key) {
+        return new Span(key, after(key), 1);
+    }
+
+    static Span between(Bytes from, Optional<Bytes> to) {
+        return new Span(from, to.orElse(Bytes.EMPTY), Integer.MAX_VALUE);
+    }
+
+    /** The least key that is greater. */
+    static Bytes after(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
+    }
+
+    public boolean isOneKey() {
+        return to.size() == from.size() + 1 && to.startsWith(from) && to.at(from.size()) == 0;
+    }
+
+    boolean contains(Bytes key) {
+        return key.compareTo(from) >= 0 && (to.isEmpty() || key.compareTo(to) < 0);
+    }
+}

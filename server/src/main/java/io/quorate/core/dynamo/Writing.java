@@ -1,0 +1,89 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+
+import java.util.Optional;
+
+/** What a put or a delete does to the row of its coordinator. */
+final class Writing {
+
+    /**
+     * The most values of one coordinator in a row. Merges know no such limit, or repair would stop.
+     */
+    private static final int SIBLINGS_MAX = 16;
+
+    /** What the replicas share among them, so that their rows still fit a message when merged. */
+    private static final int SIBLING_BYTES_MAX = 6 << 20;
+
+    /** A chain of puts beside another sibling adds a run to its context with each put. */
+    private static final int CHAIN_RUNS_MAX = 128;
+
+    /**
+     * @param row filled, with all siblings. Its context would supersede those that it left out
+     * @param context for the writer's next write
+     */
+    record Written(Dot dot, Row row, Dots context, int superseded) {}
+
+    private final Site site;
+    private final Merging merging;
+    private final Lives lives;
+    private final LastWriter stamps = new LastWriter();
+
+    Writing(Site site, Merging merging, Lives lives) {
+        this.site = site;
+        this.merging = merging;
+        this.lives = lives;
+    }
+
+    /** Gives a write its dot, unless there is no room for it. */
+    Optional<Written> draft(Message.Coordinate write) {
+        return lives.next().flatMap(dot -> draft(write, dot));
+    }
+
+    private Optional<Written> draft(Message.Coordinate write, Dot dot) {
+        Row before = merging.row(write.key());
+        long stamp = LastWriter.winsIn(site.ring()) ? stamps.stamp(site.wallMillis(), before) : 0;
+        Row own =
+                Row.of(
+                        new Sibling(dot, stamp, write.value()),
+                        write.context().with(implied(before)));
+        Row after = before.merge(own);
+        if (write.value().isPresent() && isCrowded(after)) return Optional.empty();
+        if (merging.merge(write.key(), after, Dots.of(dot)) == Merging.Result.TOO_LARGE)
+            return Optional.empty();
+        lives.gave(dot);
+        int superseded = before.keeping(old -> own.context().covers(old.dot())).values().size();
+        return Optional.of(new Written(dot, after, nextContext(own, after), superseded));
+    }
+
+    /** The siblings that a write supersedes although its writer has not seen them. */
+    private Dots implied(Row row) {
+        if (LastWriter.winsIn(site.ring())) return row.dots();
+        Dots deletes = row.keeping(Sibling::isDelete).dots();
+        return deletes.size() < SIBLINGS_MAX ? Dots.NONE : deletes;
+    }
+
+    /** The values of former replicas count against every coordinator. */
+    private boolean isCrowded(Row row) {
+        Ring ring = site.ring();
+        int count = 0;
+        long bytes = 0;
+        for (Sibling value : row.values()) {
+            int seat = value.dot().seat();
+            if (seat != site.seat() && ring.stage(seat).isReplica()) continue;
+            count++;
+            bytes += value.bytes();
+        }
+        return count > SIBLINGS_MAX || bytes > SIBLING_BYTES_MAX / ring.settings().copies();
+    }
+
+    /** Covers no sibling that the writer has not seen. */
+    private static Dots nextContext(Row own, Row after) {
+        if (after.siblings().size() == 1) return after.context();
+        return own.context().runCount() <= CHAIN_RUNS_MAX ? own.context() : own.dots();
+    }
+}

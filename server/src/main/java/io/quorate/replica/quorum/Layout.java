@@ -1,0 +1,71 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.Hint;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The keys of a ring's store, and the checksum behind each value.
+ *
+ * <pre>
+ * LATEST   1, key          the stripped row
+ * CHANGES  dot (8)         the key of that write
+ * HISTORY  seat, dot (8)   a hint
+ * META     1, key          nothing: the row has remains
+ * META     a word          the applied index, the ledger, the ring
+ * </pre>
+ */
+final class Layout {
+
+    static final Bytes APPLIED = Bytes.utf8("applied");
+    static final Bytes LEDGER = Bytes.utf8("ledger");
+    static final Bytes RING = Bytes.utf8("ring");
+
+    /** Above the places of all keys. */
+    static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
+
+    private Layout() {}
+
+    static Bytes place(Bytes key) {
+        return new RowWriter(1 + key.size()).unsignedByte(1).raw(key).done();
+    }
+
+    static Bytes place(Hint.Id id) {
+        return new RowWriter(1 + Long.BYTES)
+                .unsignedByte(id.seat())
+                .fixedLong(id.dot().number())
+                .done();
+    }
+
+    static Bytes keyAt(Bytes place) {
+        return place.slice(1, place.size());
+    }
+
+    static Bytes hintsOf(int seat) {
+        return Bytes.wrap(new byte[] {(byte) seat});
+    }
+
+    static Bytes number(long number) {
+        return new RowWriter(Long.BYTES).fixedLong(number).done();
+    }
+
+    static Bytes checksum(Bytes place, Bytes value) {
+        var crc = new CRC32C();
+        crc.update(place.array(), place.arrayOffset(), place.size());
+        crc.update(value.array(), value.arrayOffset(), value.size());
+        byte[] sum = new byte[Integer.BYTES];
+        BigEndian.putInt(sum, 0, (int) crc.getValue());
+        return Bytes.wrap(sum);
+    }
+
+    /** A stored value without its checksum, if that is right. */
+    static Optional<Bytes> checked(Bytes place, Bytes stored) {
+        Bytes value = stored.slice(0, Math.max(0, stored.size() - Integer.BYTES));
+        boolean isRight = stored.slice(value.size(), stored.size()).equals(checksum(place, value));
+        return isRight ? Optional.of(value) : Optional.empty();
+    }
+}

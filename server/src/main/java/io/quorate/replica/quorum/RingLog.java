@@ -1,0 +1,139 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.dynamo.RingEffect;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Recovered;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.replica.Durability;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A ring's entries on their way through the journal into the store, those of past starts first. */
+final class RingLog {
+
+    /** How much a turn applies, and a fetch reads. */
+    private static final int TURN_BYTES_MAX = 2 << 20;
+
+    private static final long STALL_NANOS = 10_000_000;
+
+    private final GroupId group;
+    private final Store store;
+    private final StoreBatch batch;
+    private final Durability journal;
+    private final Flushing flushing;
+    private final ArrayDeque<Entry> unapplied = new ArrayDeque<>();
+    private final List<Durable> beforeNext = new ArrayList<>();
+
+    /** The last entry of past starts. The entry after it has ticket 1. */
+    private final long recoveredIndex;
+
+    private long lastIndex;
+    private long forcedIndex;
+    private long appliedIndex;
+    private long journalledEdition = -1;
+    private boolean hasHole;
+    private boolean isFetching;
+    private boolean isStalled;
+
+    RingLog(
+            GroupId group,
+            Store store,
+            Recovered recovered,
+            Durability journal,
+            Flushing flushing) {
+        this.group = group;
+        this.store = store;
+        this.batch = store.batch();
+        this.journal = journal;
+        this.flushing = flushing;
+        hasHole = recovered.hole().isPresent();
+        appliedIndex = recovered.base().index();
+        if (recovered.tailFollows()) unapplied.addAll(recovered.tail());
+        else beforeNext.add(new Durable.Rebased(recovered.base()));
+        recoveredIndex =
+                Stream.concat(
+                                recovered.skipped().lastOfTerms().stream(),
+                                unapplied.stream().map(Entry::id))
+                        .mapToLong(LogId::index)
+                        .reduce(appliedIndex, Math::max);
+        lastIndex = recoveredIndex;
+        forcedIndex = recoveredIndex;
+    }
+
+    boolean hasRecovered() {
+        return appliedIndex >= recoveredIndex;
+    }
+
+    /**
+     * Whether entries were lost. The next entry must remember that, because the journal will not.
+     */
+    boolean hasHole() {
+        return hasHole;
+    }
+
+    void append(RingEffect.Keep keep) {
+        Entry entry =
+                Entry.command(RingStore.TERM, ++lastIndex, Redo.encode(keep, journalledEdition));
+        journalledEdition = keep.ledger().ring().edition();
+        unapplied.add(entry);
+        List<Durable> records = new ArrayList<>(beforeNext);
+        records.add(new Durable.Written(List.of(entry)));
+        if (hasHole) records.add(new Durable.Mended());
+        beforeNext.clear();
+        hasHole = false;
+        journal.persist(group, new Effect.Persist(lastIndex - recoveredIndex, records));
+    }
+
+    void persisted(long ticket) {
+        forcedIndex = recoveredIndex + ticket;
+    }
+
+    void fetched(List<Entry> entries) {
+        InvariantViolation.require(
+                !entries.isEmpty(), "%s lacks entry %s", group, appliedIndex + 1);
+        isFetching = false;
+        entries.reversed().forEach(unapplied::addFirst);
+    }
+
+    /** Applies forced entries, and tells of each one that this process has appended. */
+    void apply(Runnable kept) {
+        for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
+            long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
+            if (nextHeld > appliedIndex + 1) {
+                isFetching = true;
+                journal.fetch(
+                        group,
+                        new Effect.FetchEntries(
+                                appliedIndex + 1, appliedIndex + 1, nextHeld - 1, TURN_BYTES_MAX));
+                return;
+            }
+            Redo.play(unapplied.element(), batch);
+            isStalled = !store.write(batch);
+            batch.clear();
+            if (isStalled) return;
+            Entry entry = unapplied.remove();
+            appliedIndex = entry.index();
+            bytes += entry.bytes();
+            flushing.applied(entry);
+            if (appliedIndex > recoveredIndex) kept.run();
+        }
+    }
+
+    private boolean hasWork() {
+        return appliedIndex < forcedIndex && !isFetching;
+    }
+
+    void arm(Alarm alarm) {
+        if (hasWork()) alarm.after(isStalled ? STALL_NANOS : 0);
+    }
+}
