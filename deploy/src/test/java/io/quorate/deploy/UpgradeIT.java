@@ -1,10 +1,14 @@
 package io.quorate.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
+import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.core.Reason;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +51,9 @@ class UpgradeIT {
                 restart(cluster, n2, first);
                 restart(cluster, n2, Distribution.home());
                 assertEquals(FIRST_VERSION, version(client, n1));
+                assertEquals(
+                        Reason.UNSUPPORTED,
+                        assertThrows(NotDoneException.class, () -> createGroup(client)).reason());
                 restart(cluster, n3, Distribution.home());
                 for (KvdProcess node : cluster.nodes()) {
                     node.await(
@@ -56,6 +63,7 @@ class UpgradeIT {
                 }
                 assertAlike(cluster);
                 goesBackNoMore(cluster, n3, first);
+                oldClientStaysInGroupOne(cluster, client, first);
                 clients.stop();
                 assertEquals(List.of(), clients.failures(), clients.failed() + " calls failed");
                 assertTrue(clients.reads() > 0);
@@ -106,6 +114,24 @@ class UpgradeIT {
         node.install(Distribution.home());
         cluster.start(node);
         node.awaitReady();
+    }
+
+    private static void createGroup(KvClient client) {
+        client.keyspaces().createInNewGroup("apart", KeyspaceLimits.NONE);
+    }
+
+    /** It would book the revisions of another group to group 1, and then miss its own writes. */
+    private static void oldClientStaysInGroupOne(
+            LocalCluster cluster, KvClient client, Path first) {
+        createGroup(client);
+        String kvctl = Distribution.program(first, "kvctl").toAbsolutePath().toString();
+        String all = "--endpoints=" + cluster.endpoints();
+        Finished refused =
+                Finished.run(kvctl, all, "--timeout=60s", "--keyspace=apart", "put", "k", "v");
+        assertTrue(refused.err().contains("lives in group 2"), refused::toString);
+        assertEquals(0, client.keyspaces().describe("apart").keyspace().keys());
+        Finished served = Finished.run(kvctl, all, "--timeout=60s", "put", "k", "v");
+        assertEquals(0, served.exitCode(), served::toString);
     }
 
     private static int version(KvClient client, KvdProcess node) {
