@@ -4,6 +4,9 @@ import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.ServedGroup;
 import io.quorate.adapter.loop.Glimpse;
 import io.quorate.adapter.loop.WatchReads;
+import io.quorate.adapter.metrics.DigestMetrics;
+import io.quorate.adapter.metrics.GroupReading;
+import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Following;
@@ -21,6 +24,7 @@ import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Standing;
 import io.quorate.replica.StateWork;
 import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.node.Shares;
 import io.quorate.replica.snapshot.StateShelf;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
@@ -42,20 +46,23 @@ final class HostedGroup implements Hosted {
     private final GroupId id;
     private final StateShelf shelf;
     private final RocksStores stores;
+    private final Shares shares;
     private final Engine engine;
     private final StateThread states;
     private final Replica replica;
     private final Glimpse<ReplicaStatus> status;
     private final ServedGroup served;
+    private final DigestMetrics.OfGroup digests;
 
     HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
         this.node = node;
         this.id = id;
         this.shelf = storage.shelf();
         this.stores = storage.stores();
+        this.shares = node.budgets().shares().another();
         this.engine =
                 switch (kind) {
-                    case RAFT -> RaftParts.engine(node.config(), storage.recovered());
+                    case RAFT -> RaftParts.engine(node.config(), storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
@@ -64,10 +71,12 @@ final class HostedGroup implements Hosted {
                 new WatchHub(
                         state,
                         new WatchReads(node.pool(), mailbox, node.fatal()),
-                        WatchLimits.defaults());
+                        WatchLimits.defaults(),
+                        shares.watches());
+        this.digests = node.metrics().digests().ofNewGroup();
         var observers =
                 new Observers(
-                        new NodeEvents(id, node.metrics(), node.servers()::setServing),
+                        new NodeEvents(id, node.metrics(), digests, node.servers()::setServing),
                         new Sentences(id, node.happenings()));
         StateWork work = states.work();
         var ports =
@@ -80,7 +89,15 @@ final class HostedGroup implements Hosted {
                         work,
                         observers,
                         watches);
-        this.replica = new Replica(node.config().id(), id, engine, state, ports, node.limits());
+        this.replica =
+                new Replica(
+                        node.config().id(),
+                        id,
+                        engine,
+                        state,
+                        ports,
+                        node.budgets().limits(),
+                        shares.rates());
         this.status = new Glimpse<>(node.eventLoop(), replica::status);
         this.served =
                 new ServedGroup(
@@ -97,6 +114,17 @@ final class HostedGroup implements Hosted {
     /** Any thread may ask. */
     ReplicaStatus status() {
         return status.get();
+    }
+
+    /** On the loop. */
+    GroupReading reading(String keyspace) {
+        return new GroupReading(
+                id, keyspace, replica.status(), served.storage().storeBytes(), digests);
+    }
+
+    @Override
+    public Optional<RocksFigures> storeFigures() {
+        return stores.figures();
     }
 
     ServedGroup served() {
@@ -117,6 +145,7 @@ final class HostedGroup implements Hosted {
         node.entrance().release(served.watches());
         node.steward().forget(id);
         node.loop().residents().moveOut(id);
+        shares.log().giveBack();
         node.peers().of(id).connect(Members.NONE);
         node.figures().forget(id);
     }
