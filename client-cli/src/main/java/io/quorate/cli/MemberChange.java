@@ -3,6 +3,7 @@ package io.quorate.cli;
 import io.quorate.client.ChangeResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
 import io.quorate.wire.Address;
 
@@ -131,19 +132,20 @@ abstract class MemberChange extends Subcommand {
      * Ctrl-C: the cluster has accepted the change all the same.
      */
     final String commands(KvClient client, Map<String, String> addresses) {
-        List<Peer> members;
+        MemberStatus cluster;
         try {
-            members = ClusterView.ask(client, globals().endpoints()).best().members();
+            cluster = ClusterView.ask(client, globals().endpoints()).best();
         } catch (KvException nobodyAnswers) {
             return "";
         }
+        List<Peer> members = cluster.members();
+        String engine = cluster.engine().equals("raft") ? "" : " --engine " + cluster.engine();
         var text = new StringBuilder("If it does not run yet, start it on its machine:");
         addresses.forEach(
                 (name, address) ->
                         text.append("\n  ")
-                                .append(
-                                        JoiningNode.command(
-                                                name, Address.parse(address), members)));
+                                .append(JoiningNode.command(name, Address.parse(address), members))
+                                .append(engine));
         return text.toString();
     }
 }

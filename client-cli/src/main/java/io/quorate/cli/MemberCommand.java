@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
             MemberRemoveCommand.class,
             MemberReplaceCommand.class,
             MemberPromoteCommand.class,
-            MemberUpdateCommand.class
+            MemberUpdateCommand.class,
+            MemberWriteQuorumCommand.class
         },
         footer = {
             "",

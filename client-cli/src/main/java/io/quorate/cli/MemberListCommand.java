@@ -48,6 +48,9 @@ final class MemberListCommand extends Subcommand {
         // Scripts take the last word of a row for the peer address.
         if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
         table.print(streams);
+        int writeQuorum = view.best().writeQuorum();
+        if (writeQuorum > 0)
+            streams.line("Write quorum: " + MemberWriteQuorumCommand.meaning(writeQuorum) + ".");
         String note = note(view);
         if (!note.isEmpty()) streams.line(note);
         return ExitCode.DONE;
@@ -155,6 +158,8 @@ final class MemberListCommand extends Subcommand {
         }
         json.endList().list("removed");
         for (String id : best.removedIds()) json.value(id);
-        return json.endList().header(best.header()).end().toString();
+        json.endList();
+        if (best.writeQuorum() > 0) json.field("write_quorum", best.writeQuorum());
+        return json.header(best.header()).end().toString();
     }
 }

@@ -111,4 +111,9 @@ record Roll(List<Said> said) {
     long lag(MemberStatus status) {
         return Math.max(0, commitMax() - status.appliedIndex());
     }
+
+    /** What the engine of the members calls the number of a leadership. */
+    String roundWord() {
+        return statuses().stream().anyMatch(it -> it.engine().equals("paxos")) ? "ballot" : "term";
+    }
 }

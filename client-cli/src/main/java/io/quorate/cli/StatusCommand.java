@@ -76,7 +76,7 @@ final class StatusCommand extends Subcommand {
                 new Table(
                         "ID",
                         "ROLE",
-                        "TERM",
+                        roll.roundWord().toUpperCase(Locale.ROOT),
                         "LEADER",
                         "COMMIT",
                         "APPLIED",

@@ -68,9 +68,10 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates, TopGroups gro
 
     void print(Streams streams) throws Streams.BrokenStream {
         streams.line(
-                "leader %s   term %d   revision %d   %s entries/s"
+                "leader %s   %s %d   revision %d   %s entries/s"
                         .formatted(
                                 leader().isEmpty() ? "none" : leader(),
+                                roll.roundWord(),
                                 term(),
                                 revision(),
                                 decimal(entriesPerSecond())));
@@ -78,7 +79,7 @@ record TopView(Roll roll, long atNanos, Map<String, Double> rates, TopGroups gro
                 new Table(
                         "ID",
                         "ROLE",
-                        "TERM",
+                        roll.roundWord().toUpperCase(Locale.ROOT),
                         "COMMIT",
                         "APPLIED",
                         "LAG",

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.fake.Behaviour;
@@ -92,6 +93,19 @@ final class MemberCommandTest {
         assertTrue(out.toString(StandardCharsets.UTF_8).startsWith("added n4; accepted"));
         assertEquals("", add.err());
         assertEquals(0, add.code());
+    }
+
+    @Test
+    void aWriteQuorumIsSetAndShownWithWhatItCosts() {
+        String cost = "writes need 2 voters and elections all but 1, and 2 lost disks may lose";
+        assertTrue(kvctl("member", "write-quorum", "2").out().startsWith(cost));
+        assertTrue(kvctl("member", "list").out().contains(cost));
+        assertTrue(kvctl("member", "list", "-o", "json").out().contains("\"write_quorum\":2"));
+        assertEquals(0, kvctl("member", "write-quorum", "majority").code());
+        assertFalse(kvctl("member", "list").out().contains("quorum"));
+        for (String bad : List.of("0", "1", "all", "99999999999"))
+            assertEquals(2, kvctl("member", "write-quorum", bad).code(), bad);
+        assertEquals(2, kvctl("member", "write-quorum", "2", "0").code());
     }
 
     @Test

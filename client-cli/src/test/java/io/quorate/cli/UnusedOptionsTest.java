@@ -69,6 +69,7 @@ final class UnusedOptionsTest {
         example("member remove", "n2");
         example("member replace", "n2 n4=10.0.0.4:7201");
         example("member promote", "n4");
+        example("member write-quorum", "2");
         example("member update", "n2=10.0.0.4:7201");
         example("transfer-leader", "", "n2");
         example("snapshot", "save FILE", "status FILE");

@@ -61,4 +61,9 @@ public final class Distribution {
             throw new UncheckedIOException(cannotDelete);
         }
     }
+
+    /** The engine of nodes whose test names none: {@code -Dquorate.engine=paxos}, or Raft. */
+    public static String engine() {
+        return System.getProperty("quorate.engine", "raft");
+    }
 }

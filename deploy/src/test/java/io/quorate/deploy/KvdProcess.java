@@ -166,6 +166,7 @@ public final class KvdProcess implements AutoCloseable {
         command.addAll(moreFlags);
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().put("KVD_ENGINE", Distribution.engine());
         builder.environment().putAll(place.environment());
         try {
             Process started = builder.start();

@@ -10,6 +10,8 @@ import io.quorate.client.RangeQuery;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,9 +27,10 @@ class VerifyIT {
     private static final RangeQuery KEYS = RangeQuery.prefix(Bytes.utf8("verify/"));
     private static final int KILLS = 2;
 
-    @Test
-    void aClusterWhoseLeadersAreKilledKeepsItsWord() {
-        try (var cluster = LocalCluster.started("verify-kill", 3);
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos"})
+    void aClusterWhoseLeadersAreKilledKeepsItsWord(String engine) {
+        try (var cluster = LocalCluster.started("verify-kill-" + engine, 3, "--engine", engine);
                 var client = PatientClient.of(cluster.endpoints())) {
             Path history = cluster.node("n1").dataDir().resolveSibling("history");
             Running verify = verify(cluster.endpoints(), "--history", history.toString());

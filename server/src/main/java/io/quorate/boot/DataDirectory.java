@@ -4,6 +4,7 @@ import io.quorate.adapter.file.FileStates;
 import io.quorate.boot.DataDirectoryRefused.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -85,7 +86,7 @@ public final class DataDirectory implements AutoCloseable {
      *
      * @throws DataDirectoryRefused if this node must not use it, with the reason
      */
-    public static DataDirectory open(Path path, NodeId node, long clusterId)
+    public static DataDirectory open(Path path, NodeId node, long clusterId, EngineKind engine)
             throws DataDirectoryRefused {
         try {
             List<String> warnings = new ArrayList<>();
@@ -94,7 +95,7 @@ public final class DataDirectory implements AutoCloseable {
             FileChannel lockFile = lock(path);
             try {
                 closeToOthers(path, warnings);
-                Identity identity = identify(path, node, clusterId);
+                Identity identity = identify(path, node, clusterId, engine);
                 KnownPeers peers = KnownPeers.read(path);
                 return new DataDirectory(path, lockFile, identity, peers, warnings);
             } catch (IOException refused) {
@@ -122,7 +123,13 @@ public final class DataDirectory implements AutoCloseable {
      * @throws DataDirectoryRefused if it already holds a node's data, or this node must not use it
      * @throws IOException if the filling fails
      */
-    static void makeFilled(Path path, NodeId node, long clusterId, Bytes beginning, Filling filling)
+    static void makeFilled(
+            Path path,
+            NodeId node,
+            long clusterId,
+            EngineKind engine,
+            Bytes beginning,
+            Filling filling)
             throws IOException {
         make(path);
         refuseForeign(path);
@@ -145,7 +152,8 @@ public final class DataDirectory implements AutoCloseable {
                 }
                 throw failed;
             }
-            new Identity(clusterId, node, drawIncarnation(), Optional.of(beginning)).write(path);
+            new Identity(clusterId, node, drawIncarnation(), engine, Optional.of(beginning))
+                    .write(path);
         }
     }
 
@@ -279,11 +287,13 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity identify(Path path, NodeId node, long clusterId) throws IOException {
+    private static Identity identify(Path path, NodeId node, long clusterId, EngineKind engine)
+            throws IOException {
         Optional<Identity> found = Identity.read(path);
         if (found.isEmpty()) {
             makeParts(path);
-            var identity = new Identity(clusterId, node, drawIncarnation());
+            var identity =
+                    new Identity(clusterId, node, drawIncarnation(), engine, Optional.empty());
             identity.write(path);
             return identity;
         }
@@ -307,6 +317,7 @@ public final class DataDirectory implements AutoCloseable {
                                     + " %s=FIRST-PEER-ADDRESS",
                             identity.clusterId(), clusterId, node));
         }
+        identity.requireEngine(path, engine);
         for (String part : List.of(JOURNAL, STORE)) {
             if (Files.isDirectory(path.resolve(part))) continue;
             throw new DataDirectoryRefused(

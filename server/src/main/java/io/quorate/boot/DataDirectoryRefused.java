@@ -28,6 +28,8 @@ public final class DataDirectoryRefused extends IOException {
         ANOTHER_NODE,
         /** It belongs to another cluster. */
         ANOTHER_CLUSTER,
+        /** Another consensus engine has written it. */
+        ANOTHER_ENGINE,
         /** A part of it is missing or unreadable. */
         DAMAGED
     }

@@ -79,7 +79,7 @@ final class HostedGroup implements Hosted {
         var observers =
                 new Observers(
                         new NodeEvents(id, node.metrics(), digests, node.servers()::setServing),
-                        new Sentences(id, node.happenings()));
+                        new Sentences(id, kind, node.happenings()));
         StateWork work = states.work();
         var ports =
                 new ReplicaPorts(

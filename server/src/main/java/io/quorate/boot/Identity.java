@@ -4,9 +4,11 @@ import io.quorate.boot.DataDirectoryRefused.Reason;
 import io.quorate.boot.SealedFile.Content;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.replica.snapshot.ContentHash;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -15,22 +17,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose data directory it is. Written once, when the directory is made.
+ * Whose data directory it is. It never changes, but for the format that its file names.
  *
  * @param clusterId the cluster's
  * @param node the node's name
  * @param incarnation drawn when the directory was made: a node whose disk was wiped has another
+ * @param engine that of group 1, because neither engine can continue the log of the other
  * @param restored the name of the saved state that the cluster began with, if it began with one
  */
-record Identity(long clusterId, NodeId node, long incarnation, Optional<Bytes> restored) {
+record Identity(
+        long clusterId,
+        NodeId node,
+        long incarnation,
+        EngineKind engine,
+        Optional<Bytes> restored) {
 
-    /** Of a cluster that began with nothing. */
-    Identity(long clusterId, NodeId node, long incarnation) {
-        this(clusterId, node, incarnation, Optional.empty());
-    }
+    /** The layout of a directory with one group under Raft, which every version reads. */
+    private static final int FIRST_FORMAT = 1;
 
-    /** The layout of the data directory that this version writes. */
-    static final int FORMAT = 1;
+    /** The layout with another engine or more groups. Versions without those refuse it. */
+    private static final int FORMAT = 2;
 
     static final String FILE = "identity";
 
@@ -44,10 +50,36 @@ record Identity(long clusterId, NodeId node, long incarnation, Optional<Bytes> r
                     node-id: ([^\n]*)
                     incarnation: ([0-9a-f]{16})
                     (?:restored: ([0-9a-f]{64})
+                    )?(?:engine: ([a-z]+)
                     )?\
                     """);
 
     void write(Path directory) throws IOException {
+        boolean isPlain =
+                engine == EngineKind.RAFT && !Files.exists(directory.resolve(Roster.FILE));
+        write(directory, isPlain ? FIRST_FORMAT : FORMAT);
+    }
+
+    /** Makes versions without groups refuse a directory, if it has an identity already. */
+    static void raiseFormat(Path directory) throws IOException {
+        Optional<Identity> identity = read(directory);
+        if (identity.isPresent()) identity.get().write(directory, FORMAT);
+    }
+
+    /** Refuses the directory to a node with another engine. */
+    void requireEngine(Path directory, EngineKind wanted) throws DataDirectoryRefused {
+        if (wanted == engine) return;
+        throw new DataDirectoryRefused(
+                Reason.ANOTHER_ENGINE,
+                directory,
+                "was made with --engine "
+                        + engine.word()
+                        + ", and this node has --engine "
+                        + wanted.word()
+                        + "; to change the engine, restore a snapshot into a new cluster");
+    }
+
+    private void write(Path directory, int format) throws IOException {
         SealedFile.write(
                 directory.resolve(FILE),
                 String.format(
@@ -57,14 +89,15 @@ record Identity(long clusterId, NodeId node, long incarnation, Optional<Bytes> r
                         cluster-id: %016x
                         node-id: %s
                         incarnation: %016x
-                        %s\
+                        %s%s\
                         """,
-                        FORMAT,
+                        format,
                         clusterId,
                         node,
                         incarnation,
                         restored.map(name -> "restored: " + ContentHash.hex(name) + "\n")
-                                .orElse("")));
+                                .orElse(""),
+                        format == FIRST_FORMAT ? "" : "engine: " + engine.word() + "\n"));
     }
 
     /** Reads a directory's identity; empty if it has none yet. */
@@ -79,11 +112,17 @@ record Identity(long clusterId, NodeId node, long incarnation, Optional<Bytes> r
                 refuseNewer(directory, sound.text());
                 Matcher body = BODY.matcher(sound.text());
                 if (!body.matches() || !NodeId.isValid(body.group(2))) throw damaged(directory);
+                EngineKind engine =
+                        body.group(5) == null
+                                ? EngineKind.RAFT
+                                : EngineKind.named(body.group(5))
+                                        .orElseThrow(() -> damaged(directory));
                 yield Optional.of(
                         new Identity(
                                 Long.parseUnsignedLong(body.group(1), 16),
                                 new NodeId(body.group(2)),
                                 Long.parseUnsignedLong(body.group(3), 16),
+                                engine,
                                 Optional.ofNullable(body.group(4))
                                         .map(HexFormat.of()::parseHex)
                                         .map(Bytes::wrap)));

@@ -298,7 +298,7 @@ public final class Node implements AutoCloseable {
                 config.addresses().advertiseClient().toString(),
                 config.advertisePeer().toString(),
                 Version.current(),
-                "raft");
+                config.consensus().engine().word());
     }
 
     /**

@@ -186,12 +186,12 @@ final class Parse {
     }
 
     static EngineKind engine(String text) throws BadValue {
-        return switch (text) {
-            case "raft" -> EngineKind.RAFT;
-            case "paxos" ->
-                    throw new BadValue("'paxos' is not available in this version yet; use raft");
-            default -> throw new BadValue(BadValue.quoted(text) + " is not an engine; use raft");
-        };
+        return EngineKind.named(text)
+                .orElseThrow(
+                        () ->
+                                new BadValue(
+                                        BadValue.quoted(text)
+                                                + " is not an engine; use raft or paxos"));
     }
 
     static LogLevel logLevel(String text) throws BadValue {

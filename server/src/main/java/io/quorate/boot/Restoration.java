@@ -81,6 +81,7 @@ final class Restoration {
                     config.node().dataDir(),
                     config.id(),
                     clusterId,
+                    config.consensus().engine(),
                     beginning,
                     new Restoration(config, saved, clusterId)::fill);
         } catch (SavedState.NotSound | DataDirectoryRefused refused) {

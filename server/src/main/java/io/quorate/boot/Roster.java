@@ -36,6 +36,7 @@ record Roster(Directory directory, long epoch) {
     }
 
     void write(Path dataDir) throws IOException {
+        if (!Files.exists(dataDir.resolve(FILE))) Identity.raiseFormat(dataDir);
         String encoded = HexFormat.of().formatHex(directory.encode().toArray());
         SealedFile.write(
                 dataDir.resolve(FILE), "epoch: " + epoch + "\ndirectory: " + encoded + "\n");

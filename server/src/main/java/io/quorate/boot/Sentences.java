@@ -3,6 +3,7 @@ package io.quorate.boot;
 import io.quorate.boot.Happenings.Kind;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -17,10 +18,12 @@ import java.util.stream.Collectors;
 final class Sentences implements Observer {
 
     private final GroupId group;
+    private final EngineKind engine;
     private final Happenings happenings;
     private boolean isStalled;
 
-    Sentences(GroupId group, Happenings happenings) {
+    Sentences(GroupId group, EngineKind engine, Happenings happenings) {
+        this.engine = engine;
         this.group = group;
         this.happenings = happenings;
     }
@@ -32,14 +35,14 @@ final class Sentences implements Observer {
             case Event.LeaderChanged(long term, var leader) ->
                     tell(
                             Kind.ELECTION,
-                            leader.map(node -> node + " leads in term " + term)
+                            leader.map(node -> node + " leads in " + round(term))
                                     .orElse("this node knows no leader"));
             case Event.CampaignBegan(long term, String why) ->
                     tell(
                             Kind.ELECTION,
-                            "this node stands for election in term " + term + ": " + why);
+                            "this node stands for election in " + round(term) + ": " + why);
             case Event.SteppedDown(long term, String why) ->
-                    tell(Kind.ELECTION, "this node stepped down in term " + term + ": " + why);
+                    tell(Kind.ELECTION, "this node stepped down in " + round(term) + ": " + why);
             case Event.HandOverBegan(_, NodeId to) ->
                     tell(Kind.ELECTION, "this node hands over the leadership to " + to);
             case Event.HandOverFailed(_, NodeId to) ->
@@ -156,5 +159,9 @@ final class Sentences implements Observer {
     private void tell(Kind kind, String text) {
         if (group.isFirst()) happenings.add(kind, text);
         else if (kind == Kind.ALARM) happenings.add(kind, "group " + group.value() + ": " + text);
+    }
+
+    private String round(long number) {
+        return engine.roundWord() + " " + number;
     }
 }

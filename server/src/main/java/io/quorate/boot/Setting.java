@@ -89,7 +89,12 @@ enum Setting {
             "The new peer addresses of members that have moved, this node or others. Leave"
                     + " --initial-cluster as it was: it names the cluster. The members find each"
                     + " other and record the addresses."),
-    ENGINE(Group.CONSENSUS, "ENGINE", is("raft"), "The consensus algorithm: raft."),
+    ENGINE(
+            Group.CONSENSUS,
+            "ENGINE",
+            is("raft"),
+            "The consensus algorithm: raft or paxos. All members need the same one, at every"
+                    + " start."),
     ELECTION_TIMEOUT(
             Group.CONSENSUS,
             "DURATION",

@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
@@ -76,19 +77,21 @@ final class SoleSurvivor {
             throws IOException, JournalDamaged, CannotStart {
         NodeId self = config.id();
         refuseUnfit(storage);
-        Members alone = alone(self, members(storage.recovered()));
+        EngineKind engine = config.consensus().engine();
+        Recovered first = asLog(engine, storage.recovered());
+        Members alone = alone(self, members(first));
         List<Append> appends = new ArrayList<>();
         List<String> notJoined = new ArrayList<>();
-        goOnAlone(GroupId.FIRST, storage.recovered(), alone).ifPresent(appends::add);
+        goOnAlone(GroupId.FIRST, engine, first, alone).ifPresent(appends::add);
         for (Home home : storage.roster().directory().homes()) {
             if (!(home.route() instanceof Route.InGroup route)) continue;
-            Recovered found = recovered(config, storage, home, route);
+            Recovered found = asLog(route.engine(), recovered(config, storage, home, route));
             if (!members(found).voters().contains(self)) notJoined.add(home.keyspace().name());
-            goOnAlone(home.group(), found, alone).ifPresent(appends::add);
+            goOnAlone(home.group(), route.engine(), found, alone).ifPresent(appends::add);
         }
         if (appends.isEmpty()) return self + " is already the only member";
         storage.journal().write(appends);
-        LogId last = last(storage.recovered());
+        LogId last = last(first);
         return self
                 + " is now the only member"
                 + (appends.size() > 1 ? " of " + appends.size() + " groups" : "")
@@ -130,8 +133,8 @@ final class SoleSurvivor {
     }
 
     /** The records that make the node a group's only member; empty if it is. */
-    private static Optional<Append> goOnAlone(GroupId group, Recovered found, Members alone)
-            throws CannotStart {
+    private static Optional<Append> goOnAlone(
+            GroupId group, EngineKind engine, Recovered found, Members alone) throws CannotStart {
         refuseHole(found);
         if (members(found).ids().equals(alone.ids())) return Optional.empty();
         NodeId self = alone.ids().first();
@@ -141,9 +144,42 @@ final class SoleSurvivor {
         Entry entry = alone.entry(term, last.index() + 1);
         List<Durable> records = new ArrayList<>();
         records.add(new Durable.Promised(new Promise(term, Optional.of(self))));
-        if (!found.tailFollows()) records.add(new Durable.Rebased(found.base()));
-        records.add(new Durable.Written(List.of(entry)));
+        switch (engine) {
+            case RAFT -> {
+                if (!found.tailFollows()) records.add(new Durable.Rebased(found.base()));
+                records.add(new Durable.Written(List.of(entry)));
+            }
+            case PAXOS -> {
+                // Only a chosen membership counts, so the whole log is declared chosen.
+                long base = found.base().index();
+                if (found.acceptances().learned() < base) records.add(new Durable.Superseded(base));
+                records.add(new Durable.Truncated(entry.index()));
+                records.add(new Durable.Written(List.of(entry)));
+                records.add(new Durable.Learned(entry.index()));
+            }
+        }
         return Optional.of(new Append(group, records));
+    }
+
+    /** The log of Paxos is its slots up to the first gap. */
+    private static Recovered asLog(EngineKind engine, Recovered found) {
+        if (engine == EngineKind.RAFT) return found;
+        long last = Math.max(found.base().index(), found.acceptances().learned());
+        List<Entry> log = new ArrayList<>();
+        for (Entry entry : found.tail()) {
+            if (entry.index() > last + 1) break;
+            log.add(entry);
+            last = entry.index();
+        }
+        return new Recovered(
+                found.promise(),
+                found.base(),
+                found.members(),
+                found.skipped(),
+                log,
+                true,
+                found.hole(),
+                found.acceptances());
     }
 
     private static List<Entry> tail(Recovered found) {

@@ -60,7 +60,11 @@ record Storage(
         DataDirectory directory;
         try {
             directory =
-                    DataDirectory.open(config.node().dataDir(), config.id(), config.cluster().id());
+                    DataDirectory.open(
+                            config.node().dataDir(),
+                            config.id(),
+                            config.cluster().id(),
+                            config.consensus().engine());
         } catch (DataDirectoryRefused refused) {
             throw new CannotStart(refused.getMessage(), refused);
         }

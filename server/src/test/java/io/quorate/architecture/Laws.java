@@ -8,6 +8,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 
 import io.quorate.adapter.grpc.peer.offender.SeesTheServers;
+import io.quorate.adapter.offender.NamesPaxos;
 import io.quorate.adapter.offender.NamesRaft;
 import io.quorate.adapter.offender.SeesAnotherAdapter;
 import io.quorate.adapter.offender.SeesBoot;
@@ -35,6 +36,7 @@ final class Laws {
     private static final String REPLICA = "io.quorate.replica..";
     private static final String ADAPTER = "io.quorate.adapter..";
     private static final String BOOT = "io.quorate.boot..";
+    private static final String PAXOS = "io.quorate.core.paxos..";
     private static final String RAFT = "io.quorate.core.raft..";
     private static final String[] WIRE = {
         "io.quorate.v1..", "io.quorate.peer..", "com.google.protobuf..", "io.grpc.."
@@ -46,6 +48,7 @@ final class Laws {
         ".asking..",
         ".peer..",
         ".raft..",
+        ".paxos..",
         ".snapshot..",
         ".digest..",
         ".call..",
@@ -153,6 +156,16 @@ final class Laws {
                                 .resideInAPackage(RAFT),
                         NamesRaft.class,
                         NamesAnEngine.class),
+                Law.of(
+                        "only core.paxos, its translation and boot name core.paxos",
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages(
+                                        PAXOS, "io.quorate.adapter.grpc.paxos..", BOOT)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAPackage(PAXOS),
+                        NamesPaxos.class),
                 Law.of(
                         "a class is named for what it is",
                         noClasses()

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.boot.DataDirectoryRefused.Reason;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class DataDirectoryTest {
     @Test
     void aNewDirectoryIsMadeForItsOwnerAloneAndReopens() throws IOException {
         long incarnation;
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             incarnation = made.incarnation();
             assertNotEquals(0, incarnation);
             assertTrue(Files.isDirectory(made.journal()));
@@ -48,7 +49,7 @@ class DataDirectoryTest {
             assertEquals("rwx------", permissions(path));
             assertEquals(List.of(), made.warnings());
         }
-        try (var again = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var again = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             assertEquals(incarnation, again.incarnation());
         }
     }
@@ -58,42 +59,43 @@ class DataDirectoryTest {
         Locale before = Locale.getDefault();
         try {
             Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));
-            try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+            try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
                 made.knownPeers().record(N2, 1);
             }
-            DataDirectory.open(path, N1, CLUSTER).close();
+            DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         } finally {
             Locale.setDefault(before);
         }
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
     }
 
     @Test
     void everyDirectoryHasAnIncarnationOfItsOwn() throws IOException {
-        try (var one = DataDirectory.open(path, N1, CLUSTER);
-                var other = DataDirectory.open(temporary.resolve("c"), N1, CLUSTER)) {
+        try (var one = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT);
+                var other =
+                        DataDirectory.open(temporary.resolve("c"), N1, CLUSTER, EngineKind.RAFT)) {
             assertNotEquals(one.incarnation(), other.incarnation());
         }
     }
 
     @Test
     void aDirectoryInUseIsRefusedAndFreeOnceClosed() throws IOException {
-        var open = DataDirectory.open(path, N1, CLUSTER);
+        var open = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT);
         assertRefused(Reason.LOCKED, "is in use by another kvd");
         open.close();
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
     }
 
     @Test
     void aRefusedOpeningKeepsNoLock() throws IOException {
-        DataDirectory.open(path, N2, CLUSTER).close();
+        DataDirectory.open(path, N2, CLUSTER, EngineKind.RAFT).close();
         assertRefused(Reason.ANOTHER_NODE, "belongs to node n2, and this is node n1");
-        DataDirectory.open(path, N2, CLUSTER).close();
+        DataDirectory.open(path, N2, CLUSTER, EngineKind.RAFT).close();
     }
 
     @Test
     void anotherClustersDirectoryIsRefusedWithBothIdsAndTheFlagsToLookAt() throws IOException {
-        DataDirectory.open(path, N1, 0x1234L).close();
+        DataDirectory.open(path, N1, 0x1234L, EngineKind.RAFT).close();
         String why = assertRefused(Reason.ANOTHER_CLUSTER, "belongs to cluster 0000000000001234");
         assertTrue(why.contains("this is cluster fedcba9876543210"), why);
         assertTrue(why.contains("--initial-cluster or --cluster-name"), why);
@@ -101,16 +103,42 @@ class DataDirectoryTest {
     }
 
     @Test
+    void theDirectoryOfAnotherEngineIsRefused() throws IOException {
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.PAXOS).close();
+        assertRefused(Reason.ANOTHER_ENGINE, "was made with --engine paxos");
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.PAXOS).close();
+        assertTrue(Files.readString(path.resolve("identity")).contains("format 2"));
+
+        Path ofRaft = temporary.resolve("raft");
+        DataDirectory.open(ofRaft, N1, CLUSTER, EngineKind.RAFT).close();
+        var refused =
+                assertThrows(
+                        DataDirectoryRefused.class,
+                        () -> DataDirectory.open(ofRaft, N1, CLUSTER, EngineKind.PAXOS));
+        assertEquals(Reason.ANOTHER_ENGINE, refused.reason());
+    }
+
+    @Test
+    void theFormatRisesWithTheFirstRoster() throws IOException {
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
+        var before = Identity.read(path);
+        assertTrue(Files.readString(path.resolve("identity")).contains("format 1"));
+        Roster.read(path).write(path);
+        assertTrue(Files.readString(path.resolve("identity")).contains("format 2"));
+        assertEquals(before, Identity.read(path));
+    }
+
+    @Test
     void aLaterFormatIsRefusedEvenIfItIsSealedOtherwise() throws IOException {
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Files.writeString(
-                path.resolve("identity"), "quorate data directory, format 2\nsha-256: 00\n");
-        assertRefused(Reason.NEWER, "has format 2 of a later version");
+                path.resolve("identity"), "quorate data directory, format 3\nsha-256: 00\n");
+        assertRefused(Reason.NEWER, "has format 3 of a later version");
     }
 
     @Test
     void everyFlippedBitOfTheIdentityIsNoticed() throws IOException {
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Path identity = path.resolve("identity");
         byte[] sound = Files.readAllBytes(identity);
         for (int bit = 0; bit < sound.length * 8; bit++) {
@@ -126,7 +154,7 @@ class DataDirectoryTest {
 
     @Test
     void everyCutOfTheIdentityIsNoticed() throws IOException {
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Path identity = path.resolve("identity");
         byte[] sound = Files.readAllBytes(identity);
         for (int length = 0; length < sound.length; length++) {
@@ -137,7 +165,7 @@ class DataDirectoryTest {
 
     @Test
     void aDirectoryWhoseIdentityWasDeletedIsNotTakenForANewOne() throws IOException {
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             Files.writeString(made.journal().resolve("segment"), "votes");
         }
         Files.delete(path.resolve("identity"));
@@ -148,7 +176,7 @@ class DataDirectoryTest {
     void aDirectoryWhoseJournalOrStoreWasDeletedIsRefused() throws IOException {
         for (String part : List.of("journal", "store")) {
             path = temporary.resolve("without-" + part);
-            DataDirectory.open(path, N1, CLUSTER).close();
+            DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
             Files.delete(path.resolve(part));
             assertRefused(Reason.DAMAGED, "'" + part + "' is missing");
         }
@@ -159,7 +187,7 @@ class DataDirectoryTest {
         Files.createDirectories(path.resolve("journal"));
         Files.writeString(path.resolve("lock"), "");
         Files.writeString(path.resolve("identity.new"), "quorate da");
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             assertTrue(Files.isDirectory(made.store()));
         }
         try (Stream<Path> files = Files.list(path)) {
@@ -180,9 +208,9 @@ class DataDirectoryTest {
 
     @Test
     void aDirectoryOpenToOthersIsClosedToThem() throws IOException {
-        DataDirectory.open(path, N1, CLUSTER).close();
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-x--x"));
-        try (var again = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var again = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             assertEquals(1, again.warnings().size());
             assertTrue(again.warnings().getFirst().contains("(rwxr-x--x)"));
         }
@@ -207,13 +235,13 @@ class DataDirectoryTest {
 
     @Test
     void peersAreRememberedInTheirIncarnation() throws IOException {
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             assertEquals(OptionalLong.empty(), made.knownPeers().incarnationOf(N2));
             made.knownPeers().record(N2, -7);
             made.knownPeers().record(N2, -7);
             made.knownPeers().record(new NodeId("n3"), 8);
         }
-        try (var again = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var again = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             assertEquals(OptionalLong.of(-7), again.knownPeers().incarnationOf(N2));
             assertEquals(OptionalLong.of(8), again.knownPeers().incarnationOf(new NodeId("n3")));
         }
@@ -221,7 +249,7 @@ class DataDirectoryTest {
 
     @Test
     void aPeerIsNeverRewrittenToAnotherIncarnation() throws IOException {
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             KnownPeers peers = made.knownPeers();
             peers.record(N2, 1);
             assertThrows(IllegalArgumentException.class, () -> peers.record(N2, 2));
@@ -231,7 +259,7 @@ class DataDirectoryTest {
 
     @Test
     void aDamagedListOfPeersIsRefused() throws IOException {
-        try (var made = DataDirectory.open(path, N1, CLUSTER)) {
+        try (var made = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT)) {
             made.knownPeers().record(N2, 1);
         }
         Path peers = path.resolve("peers");
@@ -240,7 +268,7 @@ class DataDirectoryTest {
     }
 
     private DataDirectory open() throws DataDirectoryRefused {
-        return DataDirectory.open(path, N1, CLUSTER);
+        return DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT);
     }
 
     private String assertRefused(Reason reason, String part) {

@@ -285,8 +285,8 @@ class KvdTest {
         --moved-to n2=kv_2:1               | --moved-to: 'kv_2:1' is not an address
         --moved-to n1=0.0.0.0:1            | stands for every interface, which nobody can dial
         --moved-to n1=h:1,n2=h:1           | gives n1 and n2 the same address, h:1
-        --engine paxos                     | --engine: 'paxos' is not available in this version yet; use raft
-        --engine zab                       | --engine: 'zab' is not an engine; use raft
+        --engine Paxos                     | --engine: 'Paxos' is not an engine; use raft or paxos
+        --engine zab                       | --engine: 'zab' is not an engine; use raft or paxos
         --heartbeat 50                     | --heartbeat: '50' is not a whole number and a unit
         --heartbeat -50ms                  | --heartbeat: '-50ms' is not a whole number and a unit
         --heartbeat NaN                    | --heartbeat: 'NaN' is not a whole number and a unit
@@ -328,7 +328,7 @@ class KvdTest {
                 assertInstanceOf(
                         Kvd.Wish.Refused.class,
                         Kvd.read(
-                                List.of("--id", "a b", "--heartbeat", "x", "--engine", "paxos"),
+                                List.of("--id", "a b", "--heartbeat", "x", "--engine", "zab"),
                                 Map.of("KVD_DATADIR", "d")));
         assertEquals(4, refused.problems().size(), refused.text());
     }

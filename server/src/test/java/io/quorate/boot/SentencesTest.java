@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.adapter.http.JsonText;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.digest.DigestEvent;
@@ -24,7 +25,7 @@ class SentencesTest {
             Pattern.compile("\"kind\":\"(\\w+)\",\"text\":\"([^\"]*)\",\"times\":(\\d+)");
 
     private final Happenings happenings = new Happenings();
-    private final Sentences sentences = new Sentences(GroupId.FIRST, happenings);
+    private final Sentences sentences = new Sentences(GroupId.FIRST, EngineKind.RAFT, happenings);
 
     /** Kind, sentence and how often, the oldest first. */
     private List<String> told() {

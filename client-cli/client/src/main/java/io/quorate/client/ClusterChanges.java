@@ -11,6 +11,7 @@ import io.quorate.v1.NewMember;
 import io.quorate.v1.PromoteMembersRequest;
 import io.quorate.v1.RemoveMembersRequest;
 import io.quorate.v1.ReplaceMemberRequest;
+import io.quorate.v1.SetWriteQuorumRequest;
 import io.quorate.v1.TransferLeadershipRequest;
 import io.quorate.v1.UpdateMembersRequest;
 
@@ -92,6 +93,18 @@ public final class ClusterChanges {
         var request = UpdateMembersRequest.newBuilder();
         addresses.forEach((id, address) -> request.addMembers(member(id, address)));
         return change(ClusterGrpc.getUpdateMembersMethod(), request.build());
+    }
+
+    /**
+     * Sets how many voters must hold a write: in group 1, unless {@link KvClient#inGroup} named
+     * another. Only Paxos allows that. The fewer they are, the more voters an election needs, and
+     * the fewer lost disks may lose a write.
+     *
+     * @param voters from 2 to a majority, or 0 for a majority however many voters there are
+     */
+    public CompletableFuture<ChangeResult> writeQuorum(int voters) {
+        var request = SetWriteQuorumRequest.newBuilder().setVoters(voters).build();
+        return change(ClusterGrpc.getSetWriteQuorumMethod(), request);
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.List;
  *     done when this reaches {@code compactedRevision}
  * @param clusterVersion the version of the formats that all members understand. The leader raises
  *     it when every member runs a newer release; older releases then cannot take part any more
+ * @param writeQuorum how many voters must hold a write, if fewer than a majority; 0 for a majority
  */
 public record MemberStatus(
         String address,
@@ -37,8 +38,51 @@ public record MemberStatus(
         List<String> removedIds,
         long compactedRevision,
         long removedRevision,
-        int clusterVersion)
+        int clusterVersion,
+        int writeQuorum)
         implements Answer {
+
+    /** The status in a group that writes to a majority. */
+    public MemberStatus(
+            String address,
+            Header header,
+            String version,
+            String engine,
+            Role role,
+            String leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            long firstIndex,
+            long journalBytes,
+            long storeBytes,
+            List<Peer> members,
+            Phase phase,
+            List<String> removedIds,
+            long compactedRevision,
+            long removedRevision,
+            int clusterVersion) {
+        this(
+                address,
+                header,
+                version,
+                engine,
+                role,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                firstIndex,
+                journalBytes,
+                storeBytes,
+                members,
+                phase,
+                removedIds,
+                compactedRevision,
+                removedRevision,
+                clusterVersion,
+                0);
+    }
 
     /** The status in a cluster of version 1. */
     public MemberStatus(

@@ -198,7 +198,8 @@ final class Wire {
                 List.copyOf(response.getRemovedIdsList()),
                 response.getCompactedRevision(),
                 response.getRemovedRevision(),
-                Math.max(response.getClusterVersion(), 1));
+                Math.max(response.getClusterVersion(), 1),
+                response.getWriteQuorum());
     }
 
     static MemberStatus.Role role(io.quorate.v1.Role role) {

@@ -12,6 +12,7 @@ import io.quorate.v1.PromoteMembersRequest;
 import io.quorate.v1.RemoveMembersRequest;
 import io.quorate.v1.ReplaceMemberRequest;
 import io.quorate.v1.Role;
+import io.quorate.v1.SetWriteQuorumRequest;
 import io.quorate.v1.Standing;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
@@ -26,6 +27,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     private final FakeMember member;
     private final FakeCluster cluster;
+    private volatile int writeQuorum;
 
     FakeClusterService(FakeMember member, FakeCluster cluster) {
         this.member = member;
@@ -45,6 +47,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                         .setCommitIndex(40)
                         .setAppliedIndex(member.leads() ? 40 : 38)
                         .setLastIndex(41)
+                        .setWriteQuorum(writeQuorum)
                         .setFirstIndex(1);
         response.setPhase(MembershipPhase.MEMBERSHIP_SETTLED);
         for (FakeMember each : cluster.members()) {
@@ -138,6 +141,18 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                     for (NewMember moved : request.getMembersList()) {
                         cluster.moved.put(moved.getId(), moved.getPeerAddress());
                     }
+                    return changed();
+                });
+    }
+
+    @Override
+    public void setWriteQuorum(
+            SetWriteQuorumRequest request, StreamObserver<ChangeResponse> answer) {
+        member.serve(
+                true,
+                answer,
+                () -> {
+                    writeQuorum = request.getVoters();
                     return changed();
                 });
     }

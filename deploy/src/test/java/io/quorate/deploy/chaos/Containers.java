@@ -121,6 +121,7 @@ final class Containers implements Target {
                             .withNetwork(network)
                             .withNetworkAliases(id)
                             .withEnv("KVD_ID", id)
+                            .withEnv("KVD_ENGINE", Distribution.engine())
                             .withEnv("KVD_INITIAL_CLUSTER", cluster)
                             .withEnv("KVD_ADVERTISE_CLIENT", clientAddress())
                             .withEnv("KVD_JOURNAL_SEGMENT_SIZE", "8MiB")

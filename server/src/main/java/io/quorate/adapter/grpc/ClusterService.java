@@ -22,6 +22,7 @@ import io.quorate.v1.NewMember;
 import io.quorate.v1.PromoteMembersRequest;
 import io.quorate.v1.RemoveMembersRequest;
 import io.quorate.v1.ReplaceMemberRequest;
+import io.quorate.v1.SetWriteQuorumRequest;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 import io.quorate.v1.TransferLeadershipRequest;
@@ -120,6 +121,14 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         change(
                 responses,
                 () -> new MembershipChange.Readdress(addresses(request.getMembersList())));
+    }
+
+    /** Unlike the members, the write quorum is each group's own. */
+    @Override
+    public void setWriteQuorum(
+            SetWriteQuorumRequest request, StreamObserver<ChangeResponse> responses) {
+        var change = new MembershipChange.WriteQuorum(request.getVoters());
+        arrivals.post(new Arrival.Change(change, answer(responses, this::changed)));
     }
 
     @Override

@@ -56,6 +56,7 @@ final class StatusDescription {
                         .setJournalBytes(storage.journalBytes())
                         .setStoreBytes(storage.storeBytes())
                         .setPhase(phase(engine.members()))
+                        .setWriteQuorum(engine.members().writeQuorum())
                         .setCompactedRevision(replica.history().compacted())
                         .setRemovedRevision(replica.history().removed())
                         .setJournalSyncUs(storage.journalSyncMicros())

@@ -14,6 +14,14 @@ public enum EngineKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** What its papers call the number of a leadership. */
+    public String roundWord() {
+        return switch (this) {
+            case RAFT -> "term";
+            case PAXOS -> "ballot";
+        };
+    }
+
     /** The engine with this name. */
     public static Optional<EngineKind> named(String word) {
         return Stream.of(values()).filter(kind -> kind.word().equals(word)).findAny();

@@ -66,6 +66,7 @@ public final class HandingOn implements ServerInterceptor {
                             ClusterGrpc.getReplaceMemberMethod(),
                             ClusterGrpc.getPromoteMembersMethod(),
                             ClusterGrpc.getUpdateMembersMethod(),
+                            ClusterGrpc.getSetWriteQuorumMethod(),
                             ClusterGrpc.getTransferLeadershipMethod())
                     .map(MethodDescriptor::getFullMethodName)
                     .collect(Collectors.toUnmodifiableSet());
