@@ -1,0 +1,143 @@
+package io.quorate.core.paxos;
+
+import static io.quorate.core.paxos.Legislator.accepted;
+import static io.quorate.core.paxos.Legislator.n;
+import static io.quorate.core.paxos.Legislator.promise;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Input;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Proposal;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.paxos.PaxosMessage.Accept;
+import io.quorate.core.paxos.PaxosMessage.Accepted;
+import io.quorate.core.paxos.PaxosMessage.Refused;
+import io.quorate.core.paxos.PaxosMessage.Values;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Phase 2 and the reads of n1, which leads five voters. Its opening is slot 1. */
+class CommanderTest {
+
+    private final Legislator n1 = Legislator.among(5);
+    private final long round = n1.campaigns();
+
+    CommanderTest() {
+        bothSay(promise(round));
+    }
+
+    private void bothSay(PaxosMessage message) {
+        n1.hears(2, message);
+        n1.hears(3, message);
+    }
+
+    private Accepted echo(long readRound) {
+        return new Accepted(round, List.of(), 0, 0, readRound, 0);
+    }
+
+    @Test
+    void acceptancesOfTwoBallotsDoNotAddUp() {
+        n1.hears(2, accepted(round, 1, 1));
+        n1.hears(3, accepted(round - 5, 1, 1));
+        assertEquals(0, n1.learned());
+    }
+
+    @Test
+    void eachSlotMayHaveAnotherQuorum() {
+        n1.offer(2);
+        n1.pass(2);
+        bothSay(accepted(round, 2, 3));
+        n1.hears(4, accepted(round, 1, 1));
+        assertEquals(0, n1.learned());
+        n1.hears(5, accepted(round, 1, 1));
+        assertEquals(3, n1.learned());
+    }
+
+    @Test
+    void onlyTheOvertakenValueIsSentAgain() {
+        n1.offer(2);
+        n1.pass(2);
+        assertEquals(
+                List.of(new Accept(round, List.of(Entry.noOp(round, 1)), 0, 1, 0, 0)),
+                n1.hears(2, accepted(round, 2, 3)));
+    }
+
+    @Test
+    void aStuckSlotFillsTheWindowAndHeartbeatsGoOn() {
+        var full = new Proposal(7, Bytes.wrap(new byte[PaxosConfig.VALUE_BYTES_MAX]));
+        n1.isDiskStuck = true;
+        n1.takes(new Input.Propose(Collections.nCopies(11, full)));
+        assertEquals(
+                List.of(new Effect.RefuseProposals(List.of(7L), new Refusal.Overloaded())),
+                n1.did(Effect.RefuseProposals.class));
+        n1.sent.clear();
+        n1.pass(100);
+        assertEquals(
+                Collections.nCopies(2, new Accept(round, List.of(), 0, 1, 0, 0)),
+                n1.told(2, Accept.class));
+    }
+
+    @Test
+    void aLeaderThatLearnsAnotherValueTellsNobodyThatItsOwnIsChosen() {
+        assertEquals(List.of(), n1.hears(2, new Values(1, List.of(Entry.noOp(round + 1, 1)))));
+        assertFalse(n1.leads());
+    }
+
+    @Test
+    void aReadWaitsUntilTheOpeningIsChosen() {
+        n1.takes(new Input.Read(1));
+        bothSay(echo(1));
+        assertEquals(List.of(), n1.did(Effect.ServeRead.class));
+        bothSay(accepted(round, 1, 1));
+        bothSay(echo(1));
+        assertEquals(List.of(new Effect.ServeRead(1, 1)), n1.did(Effect.ServeRead.class));
+    }
+
+    @Test
+    void aReadIsVoidIfAnAcceptorHasPromisedAnother() {
+        bothSay(accepted(round, 1, 1));
+        n1.takes(new Input.Read(1));
+        n1.hears(2, echo(1));
+        n1.hears(3, new Refused(round, round + 1));
+        n1.hears(4, echo(1));
+        assertEquals(List.of(), n1.did(Effect.ServeRead.class));
+        assertEquals(
+                List.of(new Effect.RefuseRead(1, new Refusal.NotConfirmed())),
+                n1.did(Effect.RefuseRead.class));
+    }
+
+    @Test
+    void aMembershipIsProposedAloneBetweenChosenSlots() {
+        bothSay(accepted(round, 1, 1));
+        n1.offer(1);
+        n1.asks(new MembershipChange.WriteQuorum(2));
+        n1.offer(1);
+        n1.pass(2);
+        for (int slot = 2; slot <= 4; slot++) {
+            assertEquals(slot, n1.proposed().size());
+            bothSay(accepted(round, 1, slot));
+        }
+    }
+
+    @Test
+    void oldVotersStayUntilTheNewOnesWouldRememberTheSwitch() {
+        bothSay(accepted(round, 1, 1));
+        n1.asks(new MembershipChange.Remove(new TreeSet<>(List.of(n(4), n(5)))));
+        bothSay(accepted(round, 1, 2));
+        assertEquals(Set.of(n(4), n(5)), n1.status().members().learners());
+        assertEquals(2, n1.proposed().size());
+        n1.hears(2, new Accepted(round, List.of(), 2, 2, 0, 0));
+        assertEquals(List.of(n(4), n(5)), Members.of(n1.proposed().getLast()).removed());
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorate.core.paxos;
+
+import static io.quorate.core.paxos.Legislator.accept;
+import static io.quorate.core.paxos.Legislator.accepted;
+import static io.quorate.core.paxos.Legislator.promise;
+import static io.quorate.core.paxos.Legislator.run;
+import static io.quorate.core.paxos.Legislator.value;
+import static io.quorate.core.paxos.Legislator.voters;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.paxos.PaxosMessage.Prepare;
+import io.quorate.core.paxos.PaxosMessage.Promise;
+import io.quorate.core.paxos.PaxosMessage.Refused;
+import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.PaxosMessage.Want;
+import io.quorate.core.raft.RaftConfig;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Phase 1 of n1, whose peers the test plays. */
+class ScoutTest {
+
+    private final Legislator n1 = Legislator.among(5);
+
+    @Test
+    void theHighestVoteWinsOverTheMostFrequentAndKeepsItsOrigin() {
+        n1.hears(2, accept(3, 0, value(3, 2)));
+        long round = n1.campaigns();
+        n1.hears(2, promise(round, run(2, 2, 3, 3)));
+        assertEquals(
+                List.of(new Want(new Span(2, 2))), n1.hears(3, promise(round, run(2, 2, 7, 2))));
+        n1.hears(3, new Values(0, List.of(value(2, 2))));
+        assertEquals(List.of(Filler.at(1), value(2, 2), Entry.noOp(round, 3)), n1.proposed());
+    }
+
+    @Test
+    void nothingIsProposedBeforeAQuorumHasAnswered() {
+        long round = n1.campaigns();
+        n1.hears(2, promise(round));
+        n1.hears(2, promise(round));
+        assertEquals(List.of(), n1.proposed());
+    }
+
+    @Test
+    void aPromiseAfterPhase1ChangesNothing() {
+        long round = n1.campaigns();
+        n1.hears(2, promise(round));
+        n1.hears(3, promise(round));
+        assertEquals(List.of(), n1.hears(4, promise(round, run(1, 9, 7, 7))));
+        assertEquals(List.of(Entry.noOp(round, 1)), n1.proposed());
+    }
+
+    @Test
+    void aRestartTakesANewBallotForWhichOldPromisesDoNotCount() {
+        long old = n1.campaigns();
+        n1.restart();
+        assertTrue(n1.campaigns() > old);
+        n1.hears(2, promise(old));
+        n1.hears(3, promise(old));
+        assertFalse(n1.leads());
+    }
+
+    @Test
+    void aPromiseCountsOnlyWithAllItsPieces() {
+        long round = n1.campaigns();
+        var lastPiece = new Promise(round, 2, 0, List.of(run(2, 2, 7, Filler.ORIGIN)), false);
+        n1.hears(2, promise(round));
+        n1.hears(3, lastPiece);
+        assertEquals(
+                List.of(new Prepare(round, 2, 0)),
+                n1.hears(3, new Promise(round, 1, 0, List.of(run(1, 1, 6, Filler.ORIGIN)), true)));
+        n1.hears(3, lastPiece);
+        assertEquals(List.of(Filler.at(1), Filler.at(2), Entry.noOp(round, 3)), n1.proposed());
+    }
+
+    @Test
+    void chosenSlotsAreNotFilledAndMayComeAsASnapshot() {
+        long round = n1.campaigns();
+        n1.hears(2, promise(round, run(5, 5, 7, 7)));
+        assertEquals(
+                List.of(new Want(new Span(1, 100))),
+                n1.hears(3, new Promise(round, 1, 100, List.of(), false)));
+        n1.installs(new LogId(7, 100));
+        assertEquals(List.of(Entry.noOp(round, 101)), n1.proposed());
+    }
+
+    @Test
+    void ifTheOnlyHolderOfAValueDiesAnotherQuorumDecides() {
+        long first = n1.campaigns();
+        n1.hears(2, promise(first));
+        n1.hears(3, promise(first, run(1, 1, 7, 7)));
+        long second = n1.campaigns();
+        n1.hears(2, promise(second));
+        n1.hears(4, promise(second));
+        assertEquals(List.of(Entry.noOp(second, 1)), n1.proposed());
+    }
+
+    @Test
+    void aMembershipThatPhase1FindsEndsTheBallot() {
+        Entry sign = voters(3).entry(7, 1);
+        n1.hears(2, accept(7, 0, sign, value(7, 2)));
+        long round = n1.campaigns();
+        n1.hears(4, promise(round));
+        n1.hears(5, promise(round));
+        n1.hears(4, accepted(round, 1, 1));
+        n1.hears(5, accepted(round, 1, 1));
+        assertEquals(0, n1.learned(), "the new voters have to accept it too");
+        n1.hears(2, accepted(round, 1, 1));
+        assertEquals(List.of(sign), n1.proposed());
+        long next = n1.campaigns();
+        n1.hears(3, new Promise(next, 2, 0, List.of(), false));
+        assertEquals(List.of(value(7, 2), Entry.noOp(next, 3)), n1.proposed());
+    }
+
+    @Test
+    void aWriteQuorumOfTwoAmongFiveTakesFourPromises() {
+        var node =
+                Legislator.of(
+                        RaftConfig.defaults(),
+                        new Members(Members.Phase.SETTLED, voters(5).members(), List.of(), 2));
+        long round = node.campaigns();
+        node.hears(2, promise(round));
+        node.hears(3, promise(round));
+        assertFalse(node.leads());
+        node.hears(4, promise(round));
+        node.hears(5, accepted(round, 1, 1));
+        assertEquals(1, node.learned());
+    }
+
+    @Test
+    void aRefusedProposerWaitsLongerEachTime() {
+        long round = n1.campaigns();
+        n1.hears(2, new Refused(round, round + 1));
+        for (int least : List.of(75, 150, 300, 300)) {
+            int waited = n1.awaitPoll();
+            assertTrue(waited >= least && waited <= 2 * least, waited + " ms");
+        }
+    }
+}
