@@ -25,6 +25,7 @@ final class Proposing implements Timed {
     /**
      * How many writes share one entry with the time. That entry ends twice as many keys with a time
      * to live as so many puts make, so keys end faster than they come, however long the turns get.
+     * Each such put of a transaction counts as a write.
      */
     private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
 
@@ -146,7 +147,7 @@ final class Proposing implements Timed {
                 observer.failed(obstacle.get(), 1);
                 write.answer().failed(obstacle.get());
             } else {
-                if (isTimed) timed++;
+                if (isTimed) timed += Math.max(1, CommandCodec.timedPuts(write.command()));
                 admitted.add(clocking.asUnderstood(write));
             }
         }

@@ -9,8 +9,11 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Objection;
+import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Recovered;
 import io.quorate.core.raft.RaftConfig;
@@ -18,6 +21,8 @@ import io.quorate.core.raft.RaftEngine;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -95,6 +100,32 @@ final class LogTimeReplicaTest {
         cluster.runUntil("both answers", () -> first.isAnswered() && second.isAnswered());
         assertEquals(Optional.of(new Failure.NotLeader(Optional.empty())), first.failure());
         assertEquals(Optional.of(new Failure.OutOfTurn()), second.failure());
+    }
+
+    @Test
+    void eachTimedPutOfATransactionCounts() {
+        register();
+        ReplicaMember leader = cluster.leader();
+        long before = leader.status().appliedIndex();
+        List<Operation> puts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            puts.add(
+                    new Command.Put(
+                            Keyspaces.DEFAULT,
+                            Bytes.utf8("k" + i),
+                            Bytes.EMPTY,
+                            0,
+                            TTL_MS * 1_000_000,
+                            Previous.LEFT_OUT));
+        }
+        Bytes txn = CommandCodec.encode(new Command.Txn(List.of(), puts, List.of()));
+        int txns = DUE_KEYS_MAX / puts.size();
+        var last = new WriteRecord();
+        for (int i = 1; i <= txns; i++) {
+            leader.post(new Arrival.Write(txn, i == txns ? last : new WriteRecord()));
+        }
+        cluster.runUntil("all transactions", last::isAnswered);
+        assertEquals(4, leader.status().appliedIndex() - before - txns, "entries with the time");
     }
 
     /** Otherwise a busy leader, whose turns are long, would run into the limit of leases. */

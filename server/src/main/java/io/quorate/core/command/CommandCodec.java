@@ -281,6 +281,17 @@ public final class CommandCodec {
         return kind > CLOCK && !isToARevision && !isOfNobody;
     }
 
+    /** The most keys with a time to live that an encoded command may put. */
+    public static int timedPuts(Bytes command) {
+        if (!dependsOnTime(command)) return 0;
+        return switch (decode(command)) {
+            case Command.Once once -> timedPuts(once.change());
+            case Command.Fenced fenced -> OperationCodec.timedPuts(fenced.change());
+            case Command.Change change -> OperationCodec.timedPuts(change);
+            case Command _ -> 0;
+        };
+    }
+
     /**
      * Whether an encoded command is a {@link Command.CompareDigests}: its digest is asked for, so a
      * batch ends with it.

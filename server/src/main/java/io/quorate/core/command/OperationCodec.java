@@ -93,20 +93,22 @@ final class OperationCodec {
     }
 
     private static boolean isTimed(Command.Txn txn) {
-        return isTimed(txn.success()) || isTimed(txn.failure());
+        return timedPuts(txn) > 0;
     }
 
-    private static boolean isTimed(List<Operation> operations) {
-        for (Operation operation : operations) {
-            boolean isTimed =
-                    switch (operation) {
-                        case Command.Put put -> put.ttlNanos() != 0;
-                        case Command.Txn nested -> isTimed(nested);
-                        case Command.Delete _, Query _ -> false;
-                    };
-            if (isTimed) return true;
-        }
-        return false;
+    /** The most keys with a time to live that an operation may put. */
+    static int timedPuts(Operation operation) {
+        return switch (operation) {
+            case Command.Put put -> put.ttlNanos() == 0 ? 0 : 1;
+            case Command.Txn txn -> Math.max(timedPuts(txn.success()), timedPuts(txn.failure()));
+            case Command.Delete _, Query _ -> 0;
+        };
+    }
+
+    private static int timedPuts(List<Operation> operations) {
+        int puts = 0;
+        for (Operation operation : operations) puts += timedPuts(operation);
+        return puts;
     }
 
     /** Whether a command of this kind can concern ranges of keys. */

@@ -110,7 +110,7 @@ final class Execution {
         budget.begin(ofEntry);
         long[] count = {0};
         boolean all;
-        try (var attached = new StoredAttachments(views.get())) {
+        try (var attached = new StoredAttachments(views)) {
             all = release(attached, lease, count);
         }
         long revision = draft.revision();
@@ -130,7 +130,7 @@ final class Execution {
         if (next.isEmpty()) return;
         draft.begin();
         budget.begin(ofEntry, Limits.DUE_KEYS_MAX);
-        try (var attached = new StoredAttachments(views.get())) {
+        try (var attached = new StoredAttachments(views)) {
             while (next.isPresent()
                     && budget.look()
                     && release(attached, next.get(), new long[1])) {
@@ -143,14 +143,14 @@ final class Execution {
     }
 
     /**
-     * Removes the keys that are attached to an ended lease.
+     * Removes the keys that are attached to a lease. If some are left, it stays as an ended one.
      *
      * @param count adds the number of removed keys that clients could see
      * @return whether no key is left
      */
     private boolean release(StoredAttachments attached, long lease, long[] count) {
         boolean[] all = {true};
-        leases.end(lease);
+
         leases.visit(
                 attached,
                 lease,
@@ -166,6 +166,7 @@ final class Execution {
                     count[0]++;
                     return true;
                 });
+        if (!all[0]) leases.end(lease);
         return all[0];
     }
 

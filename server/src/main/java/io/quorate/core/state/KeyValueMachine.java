@@ -101,7 +101,7 @@ public final class KeyValueMachine {
         this.comparison = new LastComparison(store);
         this.version = new AgreedVersion(store, digest);
         this.clients = new ClientTable(store, digest, pending.work());
-        this.leases = new LeaseTable(store, digest, pending.work());
+        this.leases = new LeaseTable(store, digest, pending.work(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.tables =

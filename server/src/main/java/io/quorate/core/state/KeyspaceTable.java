@@ -34,7 +34,6 @@ import java.util.stream.IntStream;
  */
 public final class KeyspaceTable implements StateTable {
 
-    private final Store store;
     private final LiveDigest digest;
     private final NavigableMap<Integer, Keyspace> keyspaces = new TreeMap<>();
     private final Map<String, Integer> names = new TreeMap<>();
@@ -53,7 +52,7 @@ public final class KeyspaceTable implements StateTable {
 
     /** Creates the table of a store. The digest counts the rows that the table changes. */
     KeyspaceTable(Store store, LiveDigest digest) {
-        this.store = store;
+
         this.digest = digest;
         this.keepsDeleted = Founding.idBase(store) != 0;
         try (StoreView view = store.view()) {
@@ -286,15 +285,9 @@ public final class KeyspaceTable implements StateTable {
     public void write(StoreBatch batch) {
         changed.forEach(
                 (id, keyspace) ->
-                        write(batch, KeyspaceRows.key(id), keyspace.map(Keyspace::encode)));
+                        digest.set(batch, KeyspaceRows.key(id), keyspace.map(Keyspace::encode)));
         if (pendingLast == last) return;
-        write(batch, KeyspaceRows.LAST_KEY, Optional.of(KeyspaceRows.last(pendingLast)));
-    }
-
-    private void write(StoreBatch batch, Bytes key, Optional<Bytes> after) {
-        digest.replaced(key, store.get(Family.META, key), after);
-        if (after.isPresent()) batch.put(Family.META, key, after.get());
-        else batch.delete(Family.META, key);
+        digest.put(batch, KeyspaceRows.LAST_KEY, KeyspaceRows.last(pendingLast));
     }
 
     /** Called when the store has written the batch. */

@@ -49,9 +49,10 @@ final class LeaseDeadlines {
      * kind.
      */
     Optional<Long> mostUrgent(long now) {
-        return inOrder.stream()
-                .flatMap(deadlines -> deadlines.first(now).stream())
-                .findFirst()
-                .map(Deadlines.Due::id);
+        for (Deadlines kind : inOrder) {
+            Optional<Deadlines.Due> first = kind.first(now);
+            if (first.isPresent()) return Optional.of(first.get().id());
+        }
+        return Optional.empty();
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +48,16 @@ final class LeaseTable implements StateTable {
     private static final int OF_ONE_ENTRY = 1 << 10;
 
     private final LiveDigest digest;
-    private final NavigableMap<Long, Lease> leases = new TreeMap<>();
+    private final Map<Long, Lease> leases = new LinkedHashMap<>();
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
     private final Map<Long, Optional<Lease>> changed = new LinkedHashMap<>();
     private final NavigableMap<Bytes, Attachment> attachments = new TreeMap<>();
     private final EmptyStretches empty = new EmptyStretches(Family.META);
     private final BatchWork work;
+
+    /** The key of each recent lease with a single key. To find it in the store costs a seek. */
+    private final LatestCache onlyKeys;
+
     private int count;
 
     private enum Attachment {
@@ -61,7 +66,8 @@ final class LeaseTable implements StateTable {
     }
 
     /** Creates the table of a store. The digest counts the rows that the table changes. */
-    LeaseTable(Store store, LiveDigest digest, BatchWork work) {
+    LeaseTable(Store store, LiveDigest digest, BatchWork work, LatestCache cache) {
+        this.onlyKeys = cache.another();
         this.digest = digest;
         this.work = work;
         try (StoreView view = store.view();
@@ -111,6 +117,7 @@ final class LeaseTable implements StateTable {
                 (id, lease) -> {
                     if (lease.isLive()) all.add(id);
                 });
+        Collections.sort(all);
         return all;
     }
 
@@ -244,6 +251,12 @@ final class LeaseTable implements StateTable {
 
     /** Visits the keys that are attached to a lease, as rows in LATEST, until the visitor stops. */
     void visit(StoredAttachments inStore, long id, KeyVisitor visitor) {
+        Optional<Bytes> cached =
+                id >= OF_ONE_KEY_MIN ? onlyKeys.get(inCache(id)) : Optional.empty();
+        if (cached.isPresent()) {
+            visitor.visit(Bytes.wrap(cached.get().toArray()));
+            return;
+        }
         Bytes from = LeaseRows.attachedBegin(id);
         Bytes to = LeaseRows.attachedEnd(id);
         NavigableMap<Bytes, Attachment> rows = new TreeMap<>(attachments.subMap(from, to));
@@ -264,6 +277,11 @@ final class LeaseTable implements StateTable {
                 if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
             }
         }
+    }
+
+    /** Mixed, because consecutive ids have few different hashes. */
+    private static Bytes inCache(long id) {
+        return LeaseRows.key(mix(id));
     }
 
     private static Optional<Bytes> next(StoredRows<Bytes> rows) {
@@ -305,10 +323,18 @@ final class LeaseTable implements StateTable {
                     if (lease.isEmpty()) leases.remove(id);
                     else leases.put(id, lease.get());
                 });
-        attachments.forEach(
-                (row, attachment) -> {
-                    if (attachment == Attachment.MADE) empty.filled(row);
-                });
+        attachments.forEach(this::remember);
+        changed.clear();
         begin();
+    }
+
+    private void remember(Bytes row, Attachment attachment) {
+        if (attachment == Attachment.MADE) empty.filled(row);
+        long id = LeaseRows.lease(row);
+        if (id < OF_ONE_KEY_MIN) return;
+        switch (attachment) {
+            case MADE -> onlyKeys.put(inCache(id), LeaseRows.latest(row), Bytes.EMPTY);
+            case ENDED -> onlyKeys.remove(inCache(id));
+        }
     }
 }

@@ -7,6 +7,8 @@ import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,10 +17,20 @@ import java.util.Optional;
  */
 final class LiveDigest implements StateTable {
 
+    /** How many rows are remembered: enough for the time, and for the busy keyspaces. */
+    private static final int KNOWN_ROWS_MAX = 256;
+
     private final RowHash hash = new RowHash();
     private Digest committed;
     private Digest pending;
     private final Store store;
+
+    /**
+     * Rows as earlier batches have {@link #set} them, so that each batch need not read them again.
+     */
+    private final Map<Bytes, Optional<Bytes>> known = new LinkedHashMap<>();
+
+    private final Map<Bytes, Optional<Bytes>> setInBatch = new LinkedHashMap<>();
 
     /**
      * Creates the digest of a store. If an older release wrote the store, {@link Digested#prepare}
@@ -43,6 +55,7 @@ final class LiveDigest implements StateTable {
     @Override
     public void begin() {
         pending = committed;
+        setInBatch.clear();
     }
 
     /** Counts a new or removed live version of a key. */
@@ -65,16 +78,22 @@ final class LiveDigest implements StateTable {
         return hash.of(Family.META, key, value, Bytes.EMPTY);
     }
 
-    /** Writes and counts one of the few rows of META that seldom change. */
+    /** Writes and counts a row of META. */
     void put(StoreBatch batch, Bytes key, Bytes value) {
-        replaced(key, store.get(Family.META, key), Optional.of(value));
-        batch.put(Family.META, key, value);
+        set(batch, key, Optional.of(value));
     }
 
     /** Removes such a row. */
     void delete(StoreBatch batch, Bytes key) {
-        replaced(key, store.get(Family.META, key), Optional.empty());
-        batch.delete(Family.META, key);
+        set(batch, key, Optional.empty());
+    }
+
+    /** Writes or removes a row, at most once in a batch. Nothing else may change it. */
+    void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
+        replaced(key, known.containsKey(key) ? known.get(key) : store.get(Family.META, key), value);
+        setInBatch.put(key, value);
+        if (value.isPresent()) batch.put(Family.META, key, value.get());
+        else batch.delete(Family.META, key);
     }
 
     @Override
@@ -86,5 +105,7 @@ final class LiveDigest implements StateTable {
     @Override
     public void commit() {
         committed = pending;
+        known.putAll(setInBatch);
+        if (known.size() > KNOWN_ROWS_MAX) known.clear();
     }
 }

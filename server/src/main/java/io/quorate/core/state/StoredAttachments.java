@@ -6,6 +6,7 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The stored rows that attach keys to leases, for an entry that ends many leases. A single cursor
@@ -13,14 +14,21 @@ import java.util.Optional;
  */
 final class StoredAttachments implements AutoCloseable {
 
-    private final StoreView view;
+    private final Supplier<StoreView> views;
+    private Optional<StoreView> view = Optional.empty();
     private Optional<StoreCursor> ofOneKey = Optional.empty();
 
     /** Where that cursor began. It cannot go back before this. */
     private Bytes first = Bytes.EMPTY;
 
-    StoredAttachments(StoreView view) {
-        this.view = view;
+    StoredAttachments(Supplier<StoreView> views) {
+        this.views = views;
+    }
+
+    /** Most entries find their keys in the cache, and need no view. */
+    private StoreView view() {
+        if (view.isEmpty()) view = Optional.of(views.get());
+        return view.get();
     }
 
     /**
@@ -31,7 +39,7 @@ final class StoredAttachments implements AutoCloseable {
     StoredRows<Bytes> of(long lease, EmptyStretches empty, BatchWork work) {
         Bytes from = LeaseRows.attachedBegin(lease);
         Bytes to = LeaseRows.attachedEnd(lease);
-        return new StoredRows<>(view, empty, from, to, work, value -> value);
+        return new StoredRows<>(view(), empty, from, to, work, value -> value);
     }
 
     /**
@@ -45,7 +53,7 @@ final class StoredAttachments implements AutoCloseable {
             ofOneKey.get().seek(from);
         } else {
             ofOneKey.ifPresent(StoreCursor::close);
-            ofOneKey = Optional.of(view.cursor(Family.META, from, LeaseRows.begin()));
+            ofOneKey = Optional.of(view().cursor(Family.META, from, LeaseRows.begin()));
             first = from;
         }
         StoreCursor found = ofOneKey.get();
@@ -57,6 +65,6 @@ final class StoredAttachments implements AutoCloseable {
     @Override
     public void close() {
         ofOneKey.ifPresent(StoreCursor::close);
-        view.close();
+        view.ifPresent(StoreView::close);
     }
 }
