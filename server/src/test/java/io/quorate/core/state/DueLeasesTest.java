@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Objection;
 import io.quorate.core.command.Operation;
@@ -13,6 +14,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.MeteredStore;
+import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,24 @@ class DueLeasesTest {
         assertEquals(List.of(), machine.leases());
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         assertTrue(machine.get(1, Bytes.utf8("k0")).isEmpty());
+    }
+
+    /** Only a key that has left the cache, as after a restart, is looked up in the store. */
+    @Test
+    void endWithoutAReadOfTheStoreAndAlikeWithoutTheCache() {
+        var metered = new MeteredStore();
+        List<Digest> digests = new ArrayList<>();
+        for (Store under : List.of(metered, store)) {
+            machine = new KeyValueMachine(under);
+            apply(new Command.EndDue(1));
+            apply(IntStream.range(0, 500).mapToObj(i -> put("k" + i % 400, 2 * TTL - i)).toList());
+            if (under == store) machine.moveTo(store);
+            metered.reads.allow(0, 0);
+            apply(new Command.EndDue(3 * TTL));
+            assertEquals(List.of(), machine.leases());
+            digests.add(machine.digest());
+        }
+        assertEquals(digests.getFirst(), digests.getLast());
     }
 
     /** The later a key was put here, the sooner it goes; some are put by the very batch. */
