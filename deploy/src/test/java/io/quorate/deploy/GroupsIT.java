@@ -1,8 +1,6 @@
 package io.quorate.deploy;
 
-import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
-import io.quorate.client.OutcomeUnknownException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +25,7 @@ class GroupsIT {
         try (var cluster = LocalCluster.started("groups", 3);
                 var client = PatientClient.of(cluster.endpoints())) {
             try {
-                create(cluster, client);
+                create(client);
                 for (KvdProcess node : cluster.nodes()) {
                     node.kill();
                     node.awaitEnd();
@@ -45,20 +43,10 @@ class GroupsIT {
         }
     }
 
-    private void create(LocalCluster cluster, KvClient client) {
-        KvdProcess leader = cluster.awaitLeader();
-        leader.await(
-                DEADLINE,
-                "knows groups",
-                () -> client.statusAsync(leader.clientAddress()).join().clusterVersion() >= 3);
+    private void create(KvClient client) {
+
         List<String> names = IntStream.range(0, GROUPS).mapToObj(i -> "space-" + i).toList();
-        for (String name : names) {
-            try {
-                client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
-            } catch (OutcomeUnknownException leaderHasChanged) {
-                client.keyspaces().describe(name);
-            }
-        }
+        for (String name : names) OwnGroup.create(client, name);
         for (String name : names) writers.put(name, new RecordingWriter(client.keyspace(name), 1));
         awaitWritesInAll();
     }
@@ -79,9 +67,9 @@ class GroupsIT {
     private KvdProcess moveToOneNewNode(LocalCluster cluster, KvClient client) {
         List<KvdProcess> old = cluster.nodes();
         KvdProcess fresh = cluster.joining("n4");
-        cluster.kvctl(0, "member", "replace", "n1", fresh.member());
-        cluster.awaitVoters(client, "n2", "n3", "n4");
         cluster.kvctl(0, "member", "remove", "n2", "n3");
+        cluster.awaitVoters(client, "n1");
+        cluster.kvctl(0, "member", "replace", "n1", fresh.member());
         cluster.awaitVoters(client, "n4");
         awaitWritesInAll();
         old.forEach(KvdProcess::kill);

@@ -146,7 +146,7 @@ final class HostedGroup implements Hosted {
         node.steward().forget(id);
         node.loop().residents().moveOut(id);
         shares.log().giveBack();
-        node.peers().of(id).connect(Members.NONE);
+        node.peers().forget(id);
         node.figures().forget(id);
     }
 

@@ -193,7 +193,8 @@ final class Hosting implements Steward.Host, Holdings {
 
     @Override
     public boolean haveFollowed(Members cluster) {
-        return held.values().stream().allMatch(hosted -> hosted.hasFollowed(cluster));
+        return directory().homes().stream().map(Home::group).allMatch(held::containsKey)
+                && held.values().stream().allMatch(hosted -> hosted.hasFollowed(cluster));
     }
 
     boolean isStoppedByQuota() {

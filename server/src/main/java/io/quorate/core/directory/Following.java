@@ -36,7 +36,7 @@ public final class Following {
             NodeId id = node.id();
             Optional<Member> known = group.find(id);
             if (known.isEmpty() && !group.isRemoved(id)) added.put(id, node.address());
-            if (node.now() == Member.Standing.VOTER && target.learners().containsKey(id))
+            if (node.next() == Member.Standing.VOTER && target.learners().containsKey(id))
                 promoted.add(id);
             if (known.isPresent() && !known.get().address().equals(node.address()))
                 moved.put(id, node.address());

@@ -47,7 +47,7 @@ final class Spreading {
         for (Ward ward : wards) {
             if (ward.group.isFirst() || !ward.isAtHand() || !ward.keepsUp(to)) continue;
             movesLeft--;
-            ward.handOver(Optional.of(to));
+            ward.handOver(to);
             return;
         }
     }

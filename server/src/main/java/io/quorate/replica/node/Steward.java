@@ -12,7 +12,6 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.Comparator;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -95,12 +94,12 @@ public final class Steward {
         }
         if (nowNanos < nextLookNanos || directory.homes().isEmpty()) return;
         nextLookNanos = nowNanos + LOOK_NANOS;
-        leaveIfStranded(nowNanos);
         Members cluster = first().state.members().orElse(Members.NONE);
         for (Home home : first().state.directory().homes()) {
             Ward ward = wards.get(home.group());
             if (ward != null) look(home, ward, cluster);
         }
+        leaveIfStranded(nowNanos);
         var voters = new TreeSet<>(first().engine.bearings().members().nextVoters());
         voters.retainAll(residents.connected());
         spreading.look(wards.values(), voters);
@@ -127,7 +126,8 @@ public final class Steward {
         if (nowNanos < strandedNanos && cluster.role() != EngineStatus.Role.OUTSIDER) return;
         strandedNanos = Long.MAX_VALUE;
         for (Ward ward : wards.values()) {
-            if (ward.isAtHand()) ward.handOver(Optional.empty());
+            if (ward.isAtHand())
+                ward.heir(cluster.members(), residents.connected()).ifPresent(ward::handOver);
         }
     }
 }

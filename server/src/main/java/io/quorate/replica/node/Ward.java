@@ -18,6 +18,7 @@ import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One consensus group in the care of the {@link Steward}, which asks it for one thing at a time.
@@ -72,12 +73,23 @@ final class Ward implements ChangeAnswer, WriteAnswer {
                 && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
     }
 
+    /** Another voter that is connected, that keeps up, and that the cluster has not removed. */
+    Optional<NodeId> heir(Members cluster, Set<NodeId> connected) {
+        return engine.bearings().members().nextVoters().stream()
+                .filter(
+                        voter ->
+                                !cluster.isRemoved(voter)
+                                        && keepsUp(voter)
+                                        && connected.contains(voter))
+                .findFirst();
+    }
+
     void lookEnds() {
         earlierCommit = engine.bearings().commitIndex();
     }
 
-    void handOver(Optional<NodeId> to) {
-        ask(new Arrival.Transfer(to, this));
+    void handOver(NodeId to) {
+        ask(new Arrival.Transfer(Optional.of(to), this));
     }
 
     void propose(Command command) {

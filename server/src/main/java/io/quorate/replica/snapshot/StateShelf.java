@@ -59,16 +59,20 @@ public final class StateShelf implements AutoCloseable {
         if (isNew) deleteUnbegun(disk, stores, StateNames.state(number));
         disk.directory(StateNames.state(number));
         Store live = stores.open(StateNames.state(number));
-        if (!Digested.prepare(live)) {
+        try {
+            if (!Digested.prepare(live)) {
+                throw new IOException("the store cannot take its digest: is the disk full?");
+            }
+            Incoming.forgetHashes(disk.directory(StateNames.state(number)));
+            var shelf = new StateShelf(disk, stores, number, live);
+            if (isNew) shelf.mark(number);
+            for (Disk.Name name : disk.root().list()) shelf.deleteIfOld(name);
+            disk.root().forceDirectory();
+            return shelf;
+        } catch (IOException refused) {
             live.close();
-            throw new IOException("the store cannot take its digest: is the disk full?");
+            throw refused;
         }
-        Incoming.forgetHashes(disk.directory(StateNames.state(number)));
-        var shelf = new StateShelf(disk, stores, number, live);
-        if (isNew) shelf.mark(number);
-        for (Disk.Name name : disk.root().list()) shelf.deleteIfOld(name);
-        disk.root().forceDirectory();
-        return shelf;
     }
 
     /**

@@ -147,22 +147,26 @@ public final class GrpcPeers implements Outbox {
      * removed it too.
      */
     private void connect(GroupId group, Members now) {
-        if (now.isEmpty()) otherGroups.remove(group);
-        else otherGroups.put(group, now);
+        otherGroups.put(group, now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) linkTo(member.id(), member.address());
         }
         sayFarewell();
     }
 
-    private boolean isInOtherGroup(NodeId node) {
-        return otherGroups.values().stream().anyMatch(group -> group.find(node).isPresent());
+    /** A group has ended, and needs no links any more. */
+    public void forget(GroupId group) {
+        otherGroups.remove(group);
+        sayFarewell();
     }
 
-    /**
-     * The outbox of one group. Its messages leave with those of all groups, at {@link #flush}. A
-     * group that ends connects to no members.
-     */
+    /** A group that has not reached this node yet may come from any node. */
+    private boolean isInOtherGroup(NodeId node) {
+        return otherGroups.values().stream()
+                .anyMatch(group -> group.find(node).isPresent() || group.isEmpty());
+    }
+
+    /** The outbox of one group. Its messages leave with those of all groups, at {@link #flush}. */
     public Outbox of(GroupId group) {
         return new Outbox() {
             @Override
