@@ -17,6 +17,7 @@ import io.quorate.replica.Failure;
 import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,6 +31,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     final KeyValueMachine state;
     private final Mailboxes mailboxes;
     private boolean isAsked;
+    private int heirs;
     private long earlierCommit = Long.MAX_VALUE;
     private Members followed = Members.NONE;
     private Members following = Members.NONE;
@@ -75,13 +77,18 @@ final class Ward implements ChangeAnswer, WriteAnswer {
 
     /** Another voter that is connected, that keeps up, and that the cluster has not removed. */
     Optional<NodeId> heir(Members cluster, Set<NodeId> connected) {
-        return engine.bearings().members().nextVoters().stream()
-                .filter(
-                        voter ->
-                                !cluster.isRemoved(voter)
-                                        && keepsUp(voter)
-                                        && connected.contains(voter))
-                .findFirst();
+        List<NodeId> fit =
+                engine.bearings().members().nextVoters().stream()
+                        .filter(
+                                voter ->
+                                        !cluster.isRemoved(voter)
+                                                && keepsUp(voter)
+                                                && connected.contains(voter))
+                        .toList();
+        // In turn, because the heir may have been removed too without knowing it.
+        return fit.isEmpty()
+                ? Optional.empty()
+                : Optional.of(fit.get(Math.floorMod(heirs++, fit.size())));
     }
 
     void lookEnds() {

@@ -73,11 +73,8 @@ final class StewardTest {
             for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
                 if (next instanceof Arrival.Write write) apply(write.command());
                 if (next instanceof Arrival.Transfer transfer) {
-                    asked.add(
-                            id.value()
-                                    + " to "
-                                    + transfer.to().map(NodeId::name).orElse("anybody"));
-                    leader = Optional.of(transfer.to().orElse(N2));
+                    asked.add(id.value() + " to " + transfer.to().orElseThrow());
+                    leader = transfer.to();
                 }
                 if (next instanceof Arrival.Request request)
                     request.refuse(new Failure.OutcomeUnknown("not told"));
@@ -185,6 +182,7 @@ final class StewardTest {
 
     @Test
     void aNodeThatHasLostTouchWithGroupOneGivesItsGroupsUp() {
+        residents.postAll(new Arrival.Met(N3, 1, 1));
         create("a");
         for (int elections = 0; elections < 2; elections++) {
             first.leader = Optional.of(N2);
@@ -194,6 +192,6 @@ final class StewardTest {
         }
         assertEquals(List.of(), asked);
         run(2);
-        assertEquals(List.of("2 to anybody"), asked);
+        assertEquals(List.of("2 to n3"), asked);
     }
 }
