@@ -6,6 +6,7 @@ import static io.quorate.replica.DigestReplicaTest.goWrong;
 import static io.quorate.replica.DigestReplicaTest.rot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -58,6 +59,15 @@ final class IdleReplicaTest {
         assertEquals(0, entries(cluster, 1_000));
         assertEquals(0, growth(cluster, 1_000, follower(cluster)::ticks));
         assertEquals(20, growth(cluster, 1_000, cluster.leader()::ticks));
+    }
+
+    @Test
+    void aLeaderThatSleepsBetweenHeartbeatsStillNoticesAPause() {
+        ReplicaCluster cluster = idle();
+        ReplicaMember leader = cluster.leader();
+        cluster.pause(300);
+        cluster.step();
+        assertFalse(leader.status().engine().leads());
     }
 
     @Test

@@ -133,6 +133,11 @@ final class ReplicaCluster {
         }
     }
 
+    /** Time passes, and no member runs. */
+    void pause(int milliseconds) {
+        nowNanos += milliseconds * STEP_NANOS;
+    }
+
     void run(int milliseconds) {
         for (int i = 0; i < milliseconds; i++) step();
     }
