@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
@@ -31,17 +32,22 @@ record Health(boolean serves, String leader, List<String> problems) {
         List<String> problems = new ArrayList<>();
         long confirmed = 0;
         try {
-            confirmed = confirmedRevision(client);
+            confirmed = confirmedRevision(client, "default");
         } catch (KvException why) {
             if (why.reason() == Reason.CANCELLED) throw why;
             problems.add(Failures.cause(why));
         }
-        List<MemberStatus> statuses = Roll.call(client, endpoints).statuses();
+        Roll roll = Roll.call(client, endpoints);
+        List<MemberStatus> statuses = roll.statuses();
         Optional<MemberStatus> best = statuses.stream().max(ClusterView.KNOWS_MORE);
         String leader = best.map(MemberStatus::leader).orElse("");
         boolean serves = problems.isEmpty() && !leader.isEmpty();
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
             problem(member.id(), statuses, confirmed).ifPresent(problems::add);
+        }
+        for (GroupView group : GroupView.ask(client, roll)) {
+            if (group.number() == Groups.FIRST || group.hasLeader()) continue;
+            problems.add("group " + group.number() + " has no leader");
         }
         return new Health(serves, leader, List.copyOf(problems));
     }
@@ -51,9 +57,9 @@ record Health(boolean serves, String leader, List<String> problems) {
      *
      * @throws KvException if no majority confirms one
      */
-    static long confirmedRevision(KvClient client) {
+    static long confirmedRevision(KvClient client, String keyspace) {
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
-        return client.with(latest).keyspace("default").get(Bytes.utf8("any")).header().revision();
+        return client.with(latest).keyspace(keyspace).get(Bytes.utf8("any")).header().revision();
     }
 
     private static Optional<String> problem(
