@@ -34,6 +34,7 @@ final class Lookout implements Detector.Host, ProbeLinks.Prober {
 
     private final Commons node;
     private final ProbeLinks links;
+    private final long periodNanos;
     private final Swim swim;
     private final Detector detector;
 
@@ -43,11 +44,8 @@ final class Lookout implements Detector.Host, ProbeLinks.Prober {
         var codec = new SwimCodec(config.cluster().id());
         this.node = node;
         this.links = node.peers().directory().probes();
-        this.swim =
-                new Swim(
-                        config.id(),
-                        Math.max(PERIOD_NANOS_MIN, heartbeats),
-                        new SplittableRandom());
+        this.periodNanos = Math.max(PERIOD_NANOS_MIN, heartbeats);
+        this.swim = new Swim(config.id(), periodNanos, new SplittableRandom());
         this.detector = new Detector(node.eventLoop(), node.loop()::guard, swim, codec, this);
         links.serve(this);
     }
@@ -89,6 +87,11 @@ final class Lookout implements Detector.Host, ProbeLinks.Prober {
     @Override
     public void sendOnLink(NodeId member, ByteBuffer message) {
         links.send(member, message);
+    }
+
+    @Override
+    public List<NodeId> talkers() {
+        return links.heardWithin(periodNanos / 2);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.core.swim.Way;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -26,6 +27,9 @@ public final class Detector {
 
         /** Sends a message on the link to the member, if that is open. */
         void sendOnLink(NodeId member, ByteBuffer message);
+
+        /** See {@link SwimInput.Tick}. */
+        List<NodeId> talkers();
 
         /** A verdict has changed. */
         void judged(SwimEffect.Judged change);
@@ -101,6 +105,6 @@ public final class Detector {
 
     private void wake() {
         alarm = Optional.empty();
-        take(new SwimInput.Tick());
+        take(new SwimInput.Tick(host.talkers()));
     }
 }

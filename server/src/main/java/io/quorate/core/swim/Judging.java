@@ -64,6 +64,10 @@ final class Judging implements Timed {
         }
     }
 
+    boolean hasSuspects() {
+        return !suspicions.isEmpty();
+    }
+
     /** It is a member no more. */
     void forget(Peer peer) {
         suspicions.remove(peer.id);

@@ -2,7 +2,6 @@ package io.quorate.core.swim;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
-import io.quorate.core.Timed;
 import io.quorate.core.swim.SwimMessage.Kind;
 
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.OptionalLong;
  * Probes one member in each period (SWIM, 3.1). Halfway through, it turns to the link and to
  * witnesses. At the end, it accuses a target that has answered nobody.
  */
-final class Probing implements Timed {
+final class Probing {
 
     private static final int WITNESSES_MAX = 3;
 
@@ -45,9 +44,25 @@ final class Probing implements Timed {
 
     /** Begins a period. An open probe then counts for nothing. */
     void begin(long nowNanos) {
+        begin(nowNanos, List.of());
+    }
+
+    private void begin(long nowNanos, List<NodeId> talkers) {
         close();
         endNanos = OptionalLong.empty();
-        circle.next().ifPresent(target -> probe(nowNanos, target));
+        Optional<Peer> next = circle.next();
+        if (next.isEmpty()) return;
+        if (needsProbe(next.get(), talkers)) probe(nowNanos, next.get());
+        else endNanos = OptionalLong.of(Alarm.nextBeat(nowNanos, pace.periodNanos()));
+    }
+
+    /** While all is well, heartbeats are proof enough. That spares an idle node most probes. */
+    private boolean needsProbe(Peer target, List<NodeId> talkers) {
+        boolean isWell = target.verdict == Verdict.ALIVE && target.way == Way.DATAGRAM;
+        return !isWell
+                || !talkers.contains(target.id)
+                || health.slowness() > 0
+                || judging.hasSuspects();
     }
 
     private void probe(long nowNanos, Peer target) {
@@ -76,14 +91,13 @@ final class Probing implements Timed {
         silentWitnesses.clear();
     }
 
-    @Override
-    public void tick(long nowNanos) {
+    void tick(long nowNanos, List<NodeId> talkers) {
         if (hasCome(halfwayNanos, nowNanos)) {
             halfwayNanos = OptionalLong.empty();
             open.ifPresent(this::tryOtherWays);
         } else if (hasCome(endNanos, nowNanos)) {
             open.ifPresent(missed -> accuse(nowNanos, missed));
-            begin(nowNanos);
+            begin(nowNanos, talkers);
         }
     }
 
@@ -107,8 +121,7 @@ final class Probing implements Timed {
         judging.hear(nowNanos, target, missed.news().accusedBy(missed.probe().prober()));
     }
 
-    @Override
-    public void arm(Alarm alarm) {
+    void arm(Alarm alarm) {
         halfwayNanos.ifPresent(alarm::at);
         endNanos.ifPresent(alarm::at);
     }

@@ -56,8 +56,8 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
             case SwimInput.Received(SwimMessage message, Way way) -> {
                 if (message.to().equals(self)) receive(nowNanos, message, way);
             }
-            case SwimInput.Tick _ -> {
-                probing.tick(nowNanos);
+            case SwimInput.Tick(List<NodeId> talkers) -> {
+                probing.tick(nowNanos, talkers);
                 judging.tick(nowNanos);
             }
         }

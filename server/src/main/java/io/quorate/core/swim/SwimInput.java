@@ -16,6 +16,10 @@ public sealed interface SwimInput {
     /** A message has arrived. */
     record Received(SwimMessage message, Way way) implements SwimInput {}
 
-    /** {@link Swim#wakeNanos} has come. An early tick does no harm. */
-    record Tick() implements SwimInput {}
+    /**
+     * {@link Swim#wakeNanos} has come. An early tick does no harm.
+     *
+     * @param talkers the nodes whose links have brought other messages in the last half period
+     */
+    record Tick(List<NodeId> talkers) implements SwimInput {}
 }

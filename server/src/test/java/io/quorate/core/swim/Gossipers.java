@@ -40,7 +40,7 @@ final class Gossipers {
         private final Swim swim;
         private long alarm = -1;
         private long pausedUntil;
-        private boolean isKilled;
+        private long killedNanos = Long.MAX_VALUE;
 
         Gossiper(int number) {
             this.number = number;
@@ -49,7 +49,7 @@ final class Gossipers {
 
         /** After a pause the timer comes before the messages, which is the worse order. */
         void take(SwimInput input) {
-            if (isKilled) return;
+            if (now >= killedNanos) return;
             if (now < pausedUntil) {
                 at(pausedUntil + (input instanceof SwimInput.Tick ? 0 : MILLI), () -> take(input));
                 return;
@@ -72,7 +72,7 @@ final class Gossipers {
             at(
                     wake,
                     () -> {
-                        if (wake == alarm) take(new SwimInput.Tick());
+                        if (wake == alarm) take(new SwimInput.Tick(talkers()));
                     });
         }
     }
@@ -85,6 +85,9 @@ final class Gossipers {
 
     /** How late a member reads its messages, beyond the network's 0.1 to 5 ms. */
     IntToLongFunction lagNanos = _ -> 0;
+
+    /** Whether all members exchange heartbeats. */
+    boolean hasHeartbeats;
 
     long now;
     long messages;
@@ -137,7 +140,7 @@ final class Gossipers {
     }
 
     void kill(int member) {
-        all[member].isKilled = true;
+        all[member].killedNanos = now;
     }
 
     void pause(int member, long nanos) {
@@ -164,6 +167,14 @@ final class Gossipers {
     boolean areAllAlive() {
         return Stream.of(all)
                 .allMatch(each -> each.swim.status().all(Verdict.ALIVE).size() == all.length - 1);
+    }
+
+    private List<NodeId> talkers() {
+        if (!hasHeartbeats) return List.of();
+        return Stream.of(all)
+                .filter(each -> now - PERIOD / 2 < each.killedNanos)
+                .map(each -> ids.get(each.number))
+                .toList();
     }
 
     private void send(int from, SwimEffect.Send send) {

@@ -97,6 +97,23 @@ final class SimulatedSwimTest {
     }
 
     @Test
+    void heartbeatsSpareAllProbesAndADeathIsStillKnownWithinTwoSeconds() {
+        var millis = new LongSummaryStatistics();
+        forEachSeed(
+                5,
+                cluster -> {
+                    cluster.hasHeartbeats = true;
+                    cluster.run(SECOND);
+                    cluster.messages = 0;
+                    cluster.run(SECOND);
+                    assertEquals(0, cluster.messages);
+                    millis.accept(millisUntilAllKnow(cluster, 5, 2 * SECOND));
+                });
+        System.out.printf(
+                "with heartbeats: %.0f ms, at most %d%n", millis.getAverage(), millis.getMax());
+    }
+
+    @Test
     void nobodyIsEvenSuspectedWhenDatagramsStopPassing() {
         forEachSeed(
                 5,

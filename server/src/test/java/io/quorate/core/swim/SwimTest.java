@@ -44,7 +44,7 @@ final class SwimTest {
 
     private Verdict verdictOnBAt(long millis) {
         now = millis * MILLI;
-        while (swim.wakeNanos() <= now) swim.step(swim.wakeNanos(), new SwimInput.Tick());
+        while (swim.wakeNanos() <= now) swim.step(swim.wakeNanos(), new SwimInput.Tick(List.of()));
         return swim.status().on(B);
     }
 
@@ -120,7 +120,7 @@ final class SwimTest {
     void noSuspicionRunsOutInAPause(int millis) {
         knows(B);
         assertEquals(Verdict.SUSPECT, verdictOnBAt(millis));
-        swim.step(60_000 * MILLI, new SwimInput.Tick());
+        swim.step(60_000 * MILLI, new SwimInput.Tick(List.of()));
         assertEquals(Verdict.SUSPECT, verdictOnBAt(60_399));
         assertEquals(Verdict.DEAD, verdictOnBAt(60_400));
     }

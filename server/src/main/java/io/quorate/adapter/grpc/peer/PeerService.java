@@ -98,7 +98,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
         private void take(PeerFrame frame, NodeId peer) {
             if (!peers.belonging().takesPart()) return;
-            if (!frame.getProbe().isEmpty()) directory.probes().received(frame.getProbe());
+            directory.probes().received(peer, frame);
             try {
                 for (PeerMessage message : frame.getMessagesList()) {
                     if (message.getGroup() <= 0) throw new MalformedMessage("it names no group");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.Verdict;
+import io.quorate.peer.v1.PeerFrame;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -36,6 +37,7 @@ public final class ProbeLinks {
     }
 
     private final Map<NodeId, PeerLink> open = new TreeMap<>();
+    private final Map<NodeId, Long> heardNanos = new TreeMap<>();
     private Optional<Prober> prober = Optional.empty();
     private List<NodeId> probed = List.of();
 
@@ -59,10 +61,23 @@ public final class ProbeLinks {
 
     void closed(NodeId peer) {
         open.remove(peer);
+        heardNanos.remove(peer);
     }
 
-    void received(ByteString message) {
-        prober.ifPresent(detector -> detector.received(message.asReadOnlyByteBuffer()));
+    void received(NodeId from, PeerFrame frame) {
+        ByteString probe = frame.getProbe();
+        if (!probe.isEmpty()) {
+            prober.ifPresent(detector -> detector.received(probe.asReadOnlyByteBuffer()));
+        } else if (open.containsKey(from)) {
+            heardNanos.put(from, System.nanoTime());
+        }
+    }
+
+    /** The linked nodes that have just sent something else than a probe. */
+    public List<NodeId> heardWithin(long nanos) {
+        long now = System.nanoTime();
+        heardNanos.values().removeIf(heard -> now - heard > nanos);
+        return List.copyOf(heardNanos.keySet());
     }
 
     /** The other end of the link to a node, while it is open. */
