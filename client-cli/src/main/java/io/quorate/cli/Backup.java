@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.client.BackupPart;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -52,8 +53,9 @@ final class Backup {
     }
 
     void writeTo(OutputStream out) throws IOException {
-        for (var other : writeFirst(out).entrySet()) {
-            Optional<HeldSnapshot> taken = take(other.getKey(), other.getValue());
+        BackupPart first = writeFirst(out);
+        for (var other : first.otherGroups().entrySet()) {
+            Optional<HeldSnapshot> taken = take(first, other.getKey(), other.getValue());
             if (taken.isEmpty()) {
                 BackupFile.writeEnded(out);
                 continue;
@@ -66,8 +68,7 @@ final class Backup {
         out.flush();
     }
 
-    /** Returns the other groups, with the names of their keyspaces. */
-    private SortedMap<Integer, String> writeFirst(OutputStream out) throws IOException {
+    private BackupPart writeFirst(OutputStream out) throws IOException {
         KvClient first = client.inGroup(Groups.FIRST);
         MemberStatus asked = status(first);
         OptionalLong acknowledged =
@@ -78,7 +79,7 @@ final class Backup {
             endpoints.addFirst(held.address());
             BackupFile.writeHead(out, held.part().otherGroups().keySet());
             saved.put(Groups.FIRST, held.writeTo(out));
-            return held.part().otherGroups();
+            return held.part();
         }
     }
 
@@ -87,9 +88,14 @@ final class Backup {
      *
      * @return empty if the group has ended
      */
-    private Optional<HeldSnapshot> take(int number, String keyspace) {
+    private Optional<HeldSnapshot> take(BackupPart first, int number, String keyspace)
+            throws IOException {
         KvClient group = client.inGroup(number);
         try {
+            if (first.rings().contains(number)) {
+                List<String> members = ClusterView.addresses(client, endpoints);
+                return Optional.of(new RingBackup(client, number, keyspace).take(members));
+            }
             boolean mayBeLed = isUpToDate || !status(group).leader().isEmpty();
             OptionalLong acknowledged = mayBeLed ? acknowledged(keyspace) : OptionalLong.empty();
             return Optional.of(HeldSnapshot.take(group, status(group), acknowledged));

@@ -7,6 +7,9 @@ import io.quorate.cli.bench.Target;
 import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
 import io.quorate.client.Transport;
 
 import picocli.CommandLine.Command;
@@ -35,6 +38,9 @@ import java.util.concurrent.TimeUnit;
             "Each client sends its next request when the last one is answered. With --pipeline,",
             "the clients share streams that carry many requests at once. With --keyspaces, the",
             "same clients and keys are spread evenly over these keyspaces.",
+            "",
+            "In a quorum keyspace with siblings, each put reads its key first, and replaces what it",
+            "finds. Quorum keyspaces share no streams.",
             "",
             "Examples:",
             "  kvctl bench put",
@@ -109,6 +115,15 @@ final class BenchCommand extends Subcommand {
 
     @Mixin private SeveralKeyspaces keyspaces;
 
+    @Mixin private ReadQuorum readQuorum;
+
+    @Mixin private WriteQuorum writeQuorum;
+
+    @Override
+    QuorumOptions quorum() {
+        return readQuorum.over(writeQuorum.options());
+    }
+
     @Override
     Transport transport() {
         return Transport.EPOLL;
@@ -135,9 +150,12 @@ final class BenchCommand extends Subcommand {
         check("--keys", keys, 1, KEYS_MAX);
         check("--seconds", seconds, 1, SECONDS_MAX);
         check("--warmup", warmup, 0, SECONDS_MAX);
-        List<KvClient> each = keyspaces.of(this).stream().map(client::keyspace).toList();
-        for (KvClient there : each) there.get(bytes(KvTarget.key(0)));
+        List<String> names = keyspaces.of(this);
+        List<KvClient> each = names.stream().map(client::keyspace).toList();
         var target = new KvTarget(each, valueSize);
+        for (int i = 0; i < names.size(); i++) {
+            if (keepsSiblings(each.get(i), names.get(i))) target.readBeforePuts(i);
+        }
         try {
             return switch (verb) {
                 case put -> measure(target.puts(), streams);
@@ -155,6 +173,13 @@ final class BenchCommand extends Subcommand {
             Thread.currentThread().interrupt();
             return Interruption.EXIT_CODE;
         }
+    }
+
+    /** Also fails early if the keyspace does not answer. */
+    private static boolean keepsSiblings(KvClient there, String name) {
+        if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;
+        Optional<Ring> ring = there.keyspaces().describe(name).keyspace().ring();
+        return ring.filter(its -> its.conflict() == QuorumSettings.Conflict.SIBLINGS).isPresent();
     }
 
     private void check(String option, long value, long min, long max) {

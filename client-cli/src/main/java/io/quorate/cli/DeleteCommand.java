@@ -6,6 +6,7 @@ import io.quorate.client.Header;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
@@ -53,9 +54,24 @@ final class DeleteCommand extends WriteCommand {
             description = "Refuse what is too large for one change, and delete nothing.")
     private boolean isAtomic;
 
+    @Mixin private WriteQuorum writeQuorum;
+
+    @Mixin private SeenOption seen;
+
+    @Override
+    QuorumOptions quorum() {
+        return writeQuorum.options();
+    }
+
     @Override
     int run(Kv store, Streams streams) throws IOException {
         Keys unwanted = named.keys();
+        if (seen.context().isPresent()) {
+            if (!(unwanted instanceof Keys.One(Bytes key)) || !more.isEmpty()) {
+                throw usage("--seen takes one key");
+            }
+            return tell(unwanted, store.delete(key, seen.context().get()), streams);
+        }
         if (unwanted instanceof Keys.One(Bytes first) && !more.isEmpty()) {
             var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
             return deleteAll(store, all.distinct().toList(), streams);
@@ -96,14 +112,16 @@ final class DeleteCommand extends WriteCommand {
     }
 
     private int tell(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
+        // The replica that takes a delete may not have the values of its context yet.
+        boolean isDeleted = result.deleted() || seen.context().isPresent();
         if (wantsJson()) {
-            var json = new Json().object().field("deleted", result.deleted());
+            var json = new Json().object().field("deleted", isDeleted);
             json.field("count", result.count());
             streams.line(json.header(result.header()).end().toString());
-        } else if (result.deleted()) {
+        } else if (isDeleted) {
             boolean isOne = unwanted instanceof Keys.One && more.isEmpty();
             String count = isOne ? "" : " " + result.count() + " keys";
-            streams.line("deleted" + count + ", revision " + result.header().revision());
+            streams.line("deleted" + count + Receipt.ofWrite(result.header()));
         } else {
             streams.err()
                     .println(
@@ -111,7 +129,7 @@ final class DeleteCommand extends WriteCommand {
                                     + (more.isEmpty() ? words(unwanted) : "key of these names")
                                     + "; nothing was changed.");
         }
-        return result.deleted() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+        return isDeleted ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     private static String words(Keys keys) {

@@ -44,12 +44,15 @@ final class Failures {
                                 FENCE_STALE,
                                 STATES_DIVIDED,
                                 KEYSPACE_EXISTS,
+                                SIBLINGS_FULL,
                                 KEYSPACE_FULL,
                                 PROTOCOL_BROKEN,
                                 OTHER ->
                                 ExitCode.NOT_FOUND_OR_REFUSED;
+                        case CONFLICT -> ExitCode.CONFLICT;
                         case NOT_LEADER,
                                 NO_LEADER,
+                                TOO_FEW_REPLICAS,
                                 OUTCOME_UNKNOWN,
                                 SHUTTING_DOWN,
                                 NOT_CONFIRMED,
@@ -153,6 +156,9 @@ final class Failures {
             case KEYSPACE_EXISTS -> "the keyspace exists already";
             case KEYSPACE_FULL -> "the keyspace is full";
             case WRONG_CLUSTER -> "that address belongs to another cluster";
+            case TOO_FEW_REPLICAS -> "too few replicas answered";
+            case SIBLINGS_FULL -> "the key has as many values as it may";
+            case CONFLICT -> "writes are in conflict";
             case UNREACHABLE -> "no member could be reached";
             case CONNECTION_LOST -> "the connection broke";
             case DEADLINE_PASSED -> "no answer came in time";
@@ -172,7 +178,7 @@ final class Failures {
                             + " is unknown: it may have taken effect, or may still do so. "
                             + lookFirst(verb)
                             + " before you try again";
-            case NOT_DONE -> "nothing was changed. " + next(why.reason());
+            case NOT_DONE -> "nothing was changed. " + next(why);
         };
     }
 
@@ -187,8 +193,11 @@ final class Failures {
         };
     }
 
-    private static String next(Reason reason) {
-        return switch (reason) {
+    private static String next(KvException why) {
+        if (why.reason() == Reason.UNSUPPORTED && why.facts().contains("quorum keyspace")) {
+            return "See docs/quorum.md";
+        }
+        return switch (why.reason()) {
             case UNREACHABLE, CONNECTION_LOST ->
                     "Check that kvd runs there, or name other members with --endpoints";
             case NO_LEADER, NOT_LEADER, NOT_CONFIRMED ->
@@ -227,6 +236,8 @@ final class Failures {
             case WRONG_CLUSTER ->
                     "Check --endpoints, and the addresses that the members announce (kvd"
                             + " --advertise-client)";
+            case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
+            case SIBLINGS_FULL, CONFLICT -> "Merge the values with 'kvctl resolve'";
             case CANCELLED -> "Run the command again if you still want it";
         };
     }

@@ -1,13 +1,17 @@
 package io.quorate.cli;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.ConflictException;
 import io.quorate.client.Consistency;
 import io.quorate.client.GetResult;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.Siblings;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,6 +28,9 @@ import java.util.Set;
             "",
             "If a key does not exist, the exit code is 1. Several keys are read at one revision.",
             "Each is printed on a line with a tab and its value, as 'kvctl range' does.",
+            "",
+            "In a quorum keyspace a key may have several values. Each is then printed on such a",
+            "line, and the exit code is 10. Several keys are read one after the other there.",
             "",
             "Examples:",
             "  kvctl get greeting",
@@ -50,6 +57,13 @@ final class GetCommand extends KvCommand {
                     "Say on standard error which member answered, and how fresh the answer is.")
     private boolean explain;
 
+    @Mixin private ReadQuorum readQuorum;
+
+    @Override
+    QuorumOptions quorum() {
+        return readQuorum.over(QuorumOptions.DEFAULT);
+    }
+
     @Override
     public Set<SharedOption> uses() {
         return EnumSet.allOf(SharedOption.class);
@@ -58,14 +72,42 @@ final class GetCommand extends KvCommand {
     @Override
     int run(Kv store, Streams streams) throws IOException {
         if (isSeveral()) refuse("with several keys", "--raw");
-        List<Bytes> wanted = keys.stream().map(Subcommand::bytes).toList();
-        GetResult first = store.get(wanted.getFirst());
-        if (explain) streams.err().println(Receipt.words(first.header()));
-        boolean hasAll = show(wanted.getFirst(), first, streams);
-        for (Bytes key : wanted.subList(1, wanted.size())) {
-            hasAll &= show(key, asOf(first.header(), key), streams);
+        int code = ExitCode.DONE;
+        Optional<Header> moment = Optional.empty();
+        for (Bytes key : keys.stream().map(Subcommand::bytes).toList()) {
+            try {
+                GetResult result = moment.isPresent() ? asOf(moment.get(), key) : store.get(key);
+                if (moment.isEmpty()) explain(result.header(), streams);
+                if (result.header().quorum().isEmpty()) moment = Optional.of(result.header());
+                if (!show(key, result, streams))
+                    code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
+            } catch (ConflictException conflict) {
+                showSiblings(key, conflict.siblings(), streams);
+                code = ExitCode.CONFLICT;
+            }
         }
-        return hasAll ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+        return code;
+    }
+
+    private void explain(Header header, Streams streams) {
+        if (explain) streams.err().println(Receipt.words(header));
+    }
+
+    private void showSiblings(Bytes key, Siblings found, Streams streams) throws IOException {
+        explain(found.header(), streams);
+        if (wantsJson()) {
+            var json = new Json().object().field("found", true).field("key", key).list("siblings");
+            found.values().forEach(value -> json.object().field("value", value).end());
+            streams.line(json.endList().header(found.header()).end().toString());
+            return;
+        }
+        String name = Text.escaped(key);
+        for (Bytes value : found.values()) streams.line(name + "\t" + Text.escaped(value));
+        streams.flush();
+        streams.err()
+                .printf(
+                        "kvctl get: the key '%s' has %d values. Merge them with 'kvctl resolve --seen %s'.%n",
+                        name, found.values().size(), found.context());
     }
 
     private boolean isSeveral() {
@@ -108,8 +150,9 @@ final class GetCommand extends KvCommand {
                 + verb
                 + ": not found: there is no key '"
                 + Text.escaped(key)
-                + "' at revision "
-                + result.header().revision()
+                + (result.header().quorum().isPresent()
+                        ? "'"
+                        : "' at revision " + result.header().revision())
                 + ".";
     }
 }

@@ -121,13 +121,12 @@ final class Globals {
             names = "--consistency",
             scope = ScopeType.INHERIT,
             paramLabel = "LEVEL",
-            defaultValue = "linearizable",
             converter = Level.Names.class,
             description =
                     "linearizable: a read shows every write that was acknowledged before it began."
                             + " eventual: any member answers at once with what it has, which may be"
-                            + " old. Default: ${DEFAULT-VALUE}")
-    private Level level;
+                            + " old. Default: linearizable, or R replicas in a quorum keyspace")
+    private Optional<Level> level;
 
     @Option(
             names = "--revision",
@@ -214,7 +213,7 @@ final class Globals {
         all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);
-        all.put("KVCTL_CONSISTENCY", level.name());
+        level.ifPresent(named -> all.put("KVCTL_CONSISTENCY", named.name()));
         revision.ifPresent(at -> all.put("KVCTL_REVISION", Long.toString(at)));
         maxStaleness.ifPresent(time -> all.put("KVCTL_MAX_STALENESS", time.toMillis() + "ms"));
         return all;
@@ -230,7 +229,7 @@ final class Globals {
     }
 
     Level level() {
-        return level;
+        return level.orElse(Level.linearizable);
     }
 
     /** Without the spaces that may follow their commas. */
@@ -243,20 +242,20 @@ final class Globals {
     }
 
     /**
-     * The consistency level that the options ask for.
+     * The consistency level that the options ask for, if any.
      *
      * @param used the options that the command uses; others may have a value from the environment
      */
-    Consistency consistency(Set<SharedOption> used) {
+    Optional<Consistency> consistency(Set<SharedOption> used) {
         var at = revision.filter(_ -> used.contains(SharedOption.REVISION));
         var within = maxStaleness.filter(_ -> used.contains(SharedOption.MAX_STALENESS));
         if (at.isPresent() && within.isPresent()) {
             throw new IllegalArgumentException("give either --revision or --max-staleness");
         }
-        Level plain = used.contains(SharedOption.CONSISTENCY) ? level : Level.linearizable;
+        var plain = level.filter(_ -> used.contains(SharedOption.CONSISTENCY));
         return at.map(Consistency::atRevision)
                 .or(() -> within.map(Consistency::bounded))
-                .orElseGet(plain::consistency);
+                .or(() -> plain.map(Level::consistency));
     }
 
     /** Opens a client with the options that a command uses. */
@@ -274,11 +273,8 @@ final class Globals {
                     "write endpoints as host:port: " + address + " instead of " + endpoint);
         }
         try {
-            var options =
-                    RequestOptions.defaults()
-                            .withTimeout(timeout)
-                            .withConsistency(consistency(used))
-                            .withKeyspace(keyspace);
+            var plain = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
+            var options = consistency(used).map(plain::withConsistency).orElse(plain);
             return clients.open(endpoints, options, transport, batching);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);

@@ -9,6 +9,7 @@ import io.quorate.client.KeyValue;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 
 /** Writes one JSON value, field by field, in the order of the calls. */
@@ -82,6 +83,12 @@ final class Json {
         return this;
     }
 
+    Json field(String name, List<String> values) {
+        list(name);
+        values.forEach(this::value);
+        return endList();
+    }
+
     /** A number with so many decimals. */
     Json field(String name, double value, int decimals) {
         name(name);
@@ -106,7 +113,9 @@ final class Json {
                 .field("revision", header.revision());
         header.level().ifPresent(level -> field("level", level.toString()));
         header.level().ifPresent(this::staleness);
-        return group(header.group()).end();
+        group(header.group());
+        header.quorum().ifPresent(receipt -> QuorumAnswers.fields(this, receipt));
+        return end();
     }
 
     /** Names a group, unless it is group 1. */

@@ -20,7 +20,17 @@ final class KeyspaceAnswers {
                         : ", values of at most " + keyspace.valueBytesMax() + " bytes")
                 + ", created at revision "
                 + keyspace.createdRevision()
-                + (keyspace.group() == Groups.FIRST ? "" : ", in group " + keyspace.group());
+                + home(keyspace);
+    }
+
+    private static String home(Keyspace keyspace) {
+        if (keyspace.ring().isPresent()) {
+            return ", in ring "
+                    + keyspace.group()
+                    + ": "
+                    + QuorumAnswers.words(keyspace.ring().get());
+        }
+        return keyspace.group() == Groups.FIRST ? "" : ", in group " + keyspace.group();
     }
 
     /** How many keys it holds. */
@@ -47,7 +57,7 @@ final class KeyspaceAnswers {
     }
 
     private static Json fields(Json json, Keyspace keyspace) {
-        return json.field("name", keyspace.name())
+        json.field("name", keyspace.name())
                 .field("id", keyspace.id())
                 .field("created_revision", keyspace.createdRevision())
                 .field("keys", keyspace.keys())
@@ -56,5 +66,7 @@ final class KeyspaceAnswers {
                 .field("bytes_max", keyspace.bytesMax())
                 .field("value_bytes_max", keyspace.valueBytesMax())
                 .group(keyspace.group());
+        keyspace.ring().ifPresent(ring -> QuorumAnswers.fields(json, ring));
+        return json;
     }
 }

@@ -18,12 +18,28 @@ import java.io.IOException;
             "",
             "Examples:",
             "  kvctl keyspace create orders --max-keys 100000",
-            "  kvctl keyspace create events --group new"
+            "  kvctl keyspace create events --group new",
+            "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2"
         })
 final class KeyspaceCreateCommand extends Subcommand {
 
+    enum Replication {
+        consensus,
+        quorum
+    }
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
     private String name;
+
+    @Option(
+            names = "--replication",
+            paramLabel = "KIND",
+            defaultValue = "consensus",
+            description =
+                    "consensus: a leader orders all writes. quorum: no leader, so both sides of a partition can write, but only put, get, delete and range work. Default: ${DEFAULT-VALUE}")
+    private Replication replication;
+
+    @Mixin private RingOptions ring;
 
     @Option(
             names = "--group",
@@ -51,6 +67,11 @@ final class KeyspaceCreateCommand extends Subcommand {
     }
 
     private KeyspaceResult create(Keyspaces keyspaces) {
+        if (replication == Replication.quorum) {
+            refuse("with '--replication quorum'", "--group", "--engine");
+            return keyspaces.createQuorum(name, options.limits(), ring.settings());
+        }
+        refuse("without '--replication quorum'", "--copies", "--r", "--w", "--conflict");
         if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
         if (!group.equals("1")) throw usage("--group must be 1 or new, not " + group);
         refuse("without '--group new'", "--engine");

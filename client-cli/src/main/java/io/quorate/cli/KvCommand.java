@@ -61,7 +61,7 @@ abstract class KvCommand extends InKeyspace {
             if (session.hasGuarantees()) throw usage("--guarantees needs --session FILE");
             return run((Kv) client, streams);
         }
-        if (!globals().consistency(uses()).equals(Consistency.LINEARIZABLE)) {
+        if (!client.options().consistency().equals(Consistency.LINEARIZABLE)) {
             throw usage(
                     "--session cannot be combined with --consistency eventual, --revision or"
                             + " --max-staleness");

@@ -68,6 +68,7 @@ import java.util.stream.Stream;
             "    7  'verify' found that the cluster broke a guarantee.",
             "    8  'verify' could not decide.",
             "    9  'lock' or 'elect' lost the lock or the leadership.",
+            "   10  'get' found several values of a key in a quorum keyspace.",
             "  130  Ctrl-C interrupted the command, and nothing was changed."
         })
 public final class Kvctl implements Callable<Integer> {
@@ -152,6 +153,7 @@ public final class Kvctl implements Callable<Integer> {
         all.put("put", PutCommand::new);
         all.put("get", GetCommand::new);
         all.put("delete", DeleteCommand::new);
+        all.put("resolve", ResolveCommand::new);
         all.put("incr", IncrCommand::new);
         all.put("range", RangeCommand::new);
         all.put("watch", WatchCommand::new);

@@ -9,10 +9,12 @@ import io.quorate.client.Kv;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
 import io.quorate.client.PutResult;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +45,9 @@ import java.util.Optional;
             "Each line of a file has a key, a tab and a value, as 'kvctl range' prints them. \\n,",
             "\\r, \\t, \\\\ and \\xNN are escapes. kvctl checks all lines, and then stores them in",
             "their order, up to 128 in one change. If that ends early, the exit code is 4.",
+            "",
+            "In a quorum keyspace, the value is on the disks of W replicas. Unless the last writer",
+            "wins there, it stands beside the key's other values: 'kvctl resolve' replaces them.",
             "",
             "Examples:",
             "  kvctl put greeting hello",
@@ -97,22 +102,37 @@ final class PutCommand extends WriteCommand {
             description = "Store the pairs of this file, at most 64 MiB. '-' means standard input.")
     private Optional<Path> file;
 
+    @Mixin private WriteQuorum writeQuorum;
+
+    @Mixin private SeenOption seen;
+
+    @Override
+    QuorumOptions quorum() {
+        return writeQuorum.options();
+    }
+
     @Override
     int run(Kv store, Streams streams) throws IOException {
         if (ttl.isPresent() && lease != 0) throw usage("give either --lease or --ttl");
         if (ttl.filter(Duration::isZero).isPresent() && isTransaction()) {
             throw usage("--ttl must be 1s to 720h");
         }
+        if (isTransaction() || ttl.isPresent() || lease != 0) {
+            refuse("on a put that needs a consensus keyspace", "--seen");
+        }
         if (file.isPresent()) return putAll(store, pairs(file.get(), streams), streams);
         if (key.isEmpty()) throw usage("Missing required parameters: 'KEY', 'VALUE'");
         if (value.isEmpty()) throw usage("Missing required parameter: 'VALUE'");
         Txn.Put put = put(bytes(key.get()), value(value.get(), streams));
         if (isTransaction()) return putIf(store, put, streams);
-        PutResult result =
-                ttl.isPresent()
-                        ? store.put(put.key(), put.value(), ttl.get())
-                        : store.put(put.key(), put.value(), lease);
-        return stored(result.header(), Optional.empty(), streams);
+        return stored(alone(store, put.key(), put.value()).header(), Optional.empty(), streams);
+    }
+
+    private PutResult alone(Kv store, Bytes name, Bytes content) {
+        if (seen.context().isPresent()) return store.put(name, content, seen.context().get());
+        return ttl.isPresent()
+                ? store.put(name, content, ttl.get())
+                : store.put(name, content, lease);
     }
 
     private boolean isTransaction() {
@@ -158,7 +178,7 @@ final class PutCommand extends WriteCommand {
             streams.line(json.end().toString());
             return ExitCode.DONE;
         }
-        streams.line("stored, revision " + header.revision());
+        streams.line("stored" + Receipt.ofWrite(header));
         if (previous.isPresent()) {
             streams.write(previous.get().value().toArray());
             streams.line("");
@@ -203,7 +223,8 @@ final class PutCommand extends WriteCommand {
         return ExitCode.DONE;
     }
 
-    private static Bytes value(String given, Streams streams) throws IOException {
+    /** A value of the command line, or standard input for '-'. */
+    static Bytes value(String given, Streams streams) throws IOException {
         if (!given.equals("-")) return bytes(given);
         try {
             return Bytes.wrap(streams.in().readNBytes(Limits.VALUE_BYTES_MAX + 1));

@@ -4,6 +4,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.CountResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.RangePage;
 import io.quorate.client.RangeQuery;
 
@@ -33,6 +34,8 @@ import java.util.Set;
             "Each line has a key, a tab and the value. Control characters, backslashes and bytes",
             "that are not UTF-8 are printed as \\xNN. With '-o json', each line is an object that",
             "has all bytes in base64. If there is no key in the range, the exit code is 0.",
+            "",
+            "A quorum keyspace has no revisions, and a key has a line for each of its values.",
             "",
             "Examples:",
             "  kvctl range --prefix user/           all keys that begin with user/",
@@ -80,6 +83,13 @@ final class RangeCommand extends KvCommand {
     private boolean countOnly;
 
     @Mixin private RangeOptions options;
+
+    @Mixin private ReadQuorum readQuorum;
+
+    @Override
+    QuorumOptions quorum() {
+        return readQuorum.over(QuorumOptions.DEFAULT);
+    }
 
     @Override
     public Set<SharedOption> uses() {

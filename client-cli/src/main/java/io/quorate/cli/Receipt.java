@@ -20,6 +20,7 @@ final class Receipt {
 
     /** One line of text. */
     static String words(Header header) {
+        if (header.quorum().isPresent()) return QuorumAnswers.explained(header.quorum().get());
         return header.node()
                 + " answered in term "
                 + header.term()
@@ -67,5 +68,12 @@ final class Receipt {
 
     private static String before(Duration staleness) {
         return staleness.isZero() ? "before" : staleness.toMillis() + " ms or more before";
+    }
+
+    /** What follows the verb in the report on a write. */
+    static String ofWrite(Header header) {
+        return header.quorum()
+                .map(write -> " " + QuorumAnswers.written(write))
+                .orElse(", revision " + header.revision());
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.cli;
 import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.Transport;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
@@ -45,6 +46,16 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
         return Batching.BY_LOAD;
     }
 
+    /** What the command asks of a quorum keyspace. */
+    QuorumOptions quorum() {
+        return QuorumOptions.DEFAULT;
+    }
+
+    private KvClient withQuorum(KvClient client) {
+        if (quorum().equals(QuorumOptions.DEFAULT)) return client;
+        return client.with(client.options().withQuorum(quorum()));
+    }
+
     private Kvctl kvctl() {
         return parent instanceof CommandGroup group ? group.kvctl() : (Kvctl) parent;
     }
@@ -55,7 +66,7 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
         Clients clients = kvctl().clients();
         KvClient client = globals().client(spec, uses(), clients, transport(), batching());
         kvctl().interruption().endBy(() -> clients.end(client));
-        int code = run(client, kvctl().streams());
+        int code = run(withQuorum(client), kvctl().streams());
         kvctl().streams().flush();
         clients.over(client);
         return code;

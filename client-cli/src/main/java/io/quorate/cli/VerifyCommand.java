@@ -11,7 +11,6 @@ import io.quorate.client.KvException;
 import io.quorate.client.Transport;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
-import io.quorate.verify.Verdict;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,6 +62,9 @@ import java.util.concurrent.CompletableFuture;
             "  order of pipelines   no operation overtook an earlier write of its pipeline",
             "  fences of locks      no holder wrote after a later one, or after its lock had ended",
             "",
+            "The model 'quorum' is no part of 'all'. It tests a new quorum keyspace verify-ID with",
+            "every R and W for one round, and deletes it. A lost disk may break its promises.",
+            "",
             "Exit codes: 0 if all guarantees hold; 7 if one was broken, and kvctl then prints the",
             "operations that show it; 8 if a checker could not decide; 3 if no request was",
             "answered. Ctrl-C ends the test early, and kvctl checks what it has recorded.",
@@ -83,7 +85,7 @@ final class VerifyCommand extends InKeyspace {
     private static final long SEEDS = 1L << 53;
 
     /** How long the checkers may take after Ctrl-C, on top of the time for outstanding requests. */
-    private static final Duration CHECKING = Duration.ofSeconds(60);
+    static final Duration CHECKING = Duration.ofSeconds(60);
 
     @Option(
             names = "--seconds",
@@ -154,6 +156,10 @@ final class VerifyCommand extends InKeyspace {
         checkRange("--seconds", seconds, SECONDS_MAX);
         checkRange("--clients", clients, CLIENTS_MAX);
         checkRange("--keys", keys, KEYS_MAX);
+        if (model == Model.QUORUM) {
+            refuse("with '--model quorum'", "--check", "--history", "--overload", "--keyspaces");
+            if (isGiven("--keyspace")) throw usage("'--model quorum' makes a keyspace of its own");
+        }
         if (check.isPresent()) {
             if (history.isPresent()) throw usage("give either --history or --check");
             refuse(
@@ -198,6 +204,7 @@ final class VerifyCommand extends InKeyspace {
                         seed.orElseGet(() -> random.nextLong(SEEDS)),
                         overloads ? Load.OVERLOAD : Load.NORMAL,
                         Run.OPERATIONS_MAX / names.size());
+        if (model == Model.QUORUM) return QuorumVerification.run(this, client, settings, streams);
         var rounds = new SideBySide(names.stream().map(client::keyspace).toList(), settings);
         interruption().endBy(rounds::stop, globals().timeout().plus(CHECKING));
         List<CompletableFuture<Rounds.Last>> last;
@@ -276,11 +283,7 @@ final class VerifyCommand extends InKeyspace {
         var report = new VerifyReport(keyspace, source, seen, model, findings);
         if (wantsJson()) streams.line(report.json());
         else report.print(streams);
-        return switch (Finding.worst(findings)) {
-            case Verdict.Holds _ -> ExitCode.DONE;
-            case Verdict.Violated _ -> ExitCode.VIOLATED;
-            case Verdict.Undecided _ -> ExitCode.UNDECIDED;
-        };
+        return report.verdicts().exitCode();
     }
 
     private History saved(Path file) throws IOException {

@@ -6,10 +6,7 @@ import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.Rounds;
 import io.quorate.cli.verify.Run;
 import io.quorate.cli.verify.Tally;
-import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
-import io.quorate.verify.Operation;
-import io.quorate.verify.Verdict;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -40,12 +37,6 @@ record VerifyReport(
         record Saved(Path file) implements Source {}
     }
 
-    /** How many anomalies of each checker to show, those with the fewest operations first. */
-    private static final int ANOMALIES_MAX = 3;
-
-    /** Longer explanations are cut. The operations below them show the rest. */
-    private static final int LINE_MAX = 240;
-
     void print(Streams streams) throws Streams.BrokenStream {
         streams.line(keyspace.map(name -> "keyspace " + name + ": ").orElse("") + heading());
         var table = new Table("OPERATION", "OK", "FAILED", "UNKNOWN", "P50 MS", "P99 MS", "MAX MS");
@@ -66,12 +57,7 @@ record VerifyReport(
             if (worked.round().number() > 1) streams.line(earlier(worked.round()));
         }
         streams.line("");
-        var verdicts = new Table("CHECKED", "VERDICT");
-        for (Finding finding : findings) {
-            verdicts.row(tone(finding.verdict()), finding.checker(), words(finding.verdict()));
-        }
-        verdicts.print(streams);
-        for (Finding finding : findings) excerpts(finding, streams);
+        verdicts().print(streams);
     }
 
     private String heading() {
@@ -110,36 +96,6 @@ record VerifyReport(
         return String.format(Locale.ROOT, "%.1f", millis);
     }
 
-    private static Table.Tone tone(Verdict verdict) {
-        return verdict.holds() ? Table.Tone.GOOD : Table.Tone.BAD;
-    }
-
-    private static String words(Verdict verdict) {
-        return switch (verdict) {
-            case Verdict.Holds(long checked) -> "holds, of " + checked;
-            case Verdict.Violated(List<Anomaly> anomalies) ->
-                    "VIOLATED, " + anomalies.size() + " times";
-            case Verdict.Undecided(String why) -> "NOT DECIDED: " + why;
-        };
-    }
-
-    private void excerpts(Finding finding, Streams streams) throws Streams.BrokenStream {
-        List<Anomaly> anomalies = finding.anomalies();
-        for (Anomaly anomaly : anomalies.subList(0, Math.min(ANOMALIES_MAX, anomalies.size()))) {
-            streams.line("");
-            streams.line(finding.checker() + ": " + anomaly.name());
-            for (String line : anomaly.explanation().lines().toList())
-                streams.line("  " + cut(line));
-            for (Operation operation : Excerpt.of(anomaly, history)) {
-                streams.line("    " + cut(operation.toString()));
-            }
-        }
-    }
-
-    private static String cut(String line) {
-        return line.length() <= LINE_MAX ? line : line.substring(0, LINE_MAX) + " ...";
-    }
-
     private boolean holds() {
         return Finding.worst(findings).holds();
     }
@@ -168,9 +124,7 @@ record VerifyReport(
                     .end()
                     .end();
         }
-        json.endList().list("checks");
-        for (Finding finding : findings) check(json, finding);
-        json.endList();
+        verdicts().checks(json.endList());
         if (source instanceof Source.Worked(Run.Settings _, Rounds.Last round)) {
             json.field("round", round.number())
                     .field("earlier_operations", round.earlierOperations());
@@ -179,26 +133,7 @@ record VerifyReport(
         return json.end().toString();
     }
 
-    private void check(Json json, Finding finding) {
-        json.object().field("checker", finding.checker());
-        switch (finding.verdict()) {
-            case Verdict.Holds(long checked) ->
-                    json.field("verdict", "holds").field("checked", checked);
-            case Verdict.Undecided(String why) ->
-                    json.field("verdict", "undecided").field("why", why);
-            case Verdict.Violated _ -> {
-                json.field("verdict", "violated").list("anomalies");
-                for (Anomaly anomaly : finding.anomalies()) {
-                    json.object()
-                            .field("name", anomaly.name())
-                            .field("explanation", anomaly.explanation())
-                            .list("operations");
-                    Excerpt.of(anomaly, history).forEach(each -> json.value(each.toString()));
-                    json.endList().end();
-                }
-                json.endList();
-            }
-        }
-        json.end();
+    Verdicts verdicts() {
+        return new Verdicts(findings, anomaly -> Excerpt.of(anomaly, history));
     }
 }

@@ -40,6 +40,7 @@ final class UnusedOptionsTest {
         example("put", "k v");
         example("get", "k");
         example("delete", "k", "--prefix k");
+        example("resolve", "k v");
         example("incr", "k");
         example("range", "a b", "--count a b");
         example("watch", "k");

@@ -25,7 +25,6 @@ import io.quorate.replica.Standing;
 import io.quorate.replica.StateWork;
 import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.Shares;
-import io.quorate.replica.snapshot.StateShelf;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 
@@ -44,7 +43,7 @@ final class HostedGroup implements Hosted {
 
     private final Commons node;
     private final GroupId id;
-    private final StateShelf shelf;
+
     private final RocksStores stores;
     private final Shares shares;
     private final Engine engine;
@@ -57,7 +56,7 @@ final class HostedGroup implements Hosted {
     HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
         this.node = node;
         this.id = id;
-        this.shelf = storage.shelf();
+
         this.stores = storage.stores();
         this.shares = node.budgets().shares().another();
         this.engine =
@@ -66,7 +65,7 @@ final class HostedGroup implements Hosted {
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
-        this.states = new StateThread(shelf, mailbox::post, node.fatal());
+        this.states = new StateThread(storage.shelf(), mailbox::post, node.fatal());
         var watches =
                 new WatchHub(
                         state,
@@ -197,11 +196,6 @@ final class HostedGroup implements Hosted {
 
     @Override
     public boolean close(Duration patience) throws IOException {
-        if (!states.hasEndedWithin(patience)) return false;
-        if (!shelf.flush())
-            LOG.warn(
-                    "did not flush the store, because the disk is full: the journal has all its data");
-        shelf.close();
-        return true;
+        return states.closeShelf(patience);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.adapter.grpc.Holdings;
 import io.quorate.adapter.grpc.ServedGroup;
+import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.GroupReading;
 import io.quorate.adapter.metrics.RingReading;
@@ -137,6 +138,7 @@ final class Hosting implements Steward.Host, Holdings {
         Commons commons = node.get();
         StoreListener listener = Measuring.store(commons.metrics());
         return switch (home.route()) {
+            case Route.OnRing _ -> HostedRing.open(commons, listener, home, stored.epoch(), log);
             case Route.InGroup route ->
                     new HostedGroup(
                             commons,
@@ -168,6 +170,11 @@ final class Hosting implements Steward.Host, Holdings {
         return held(HostedGroup.class).map(HostedGroup::served).toList();
     }
 
+    @Override
+    public List<ServedRing> rings() {
+        return held(HostedRing.class).map(HostedRing::served).toList();
+    }
+
     /** Reads all residents whose keyspaces exist. On the loop. */
     Census census(SwimStatus liveness) {
         var groups = new ArrayList<GroupReading>();
@@ -177,6 +184,7 @@ final class Hosting implements Steward.Host, Holdings {
             String keyspace = home.keyspace().name();
             Hosted hosted = held.get(home.group());
             if (hosted instanceof HostedGroup group) groups.add(group.reading(keyspace));
+            if (hosted instanceof HostedRing ring) rings.add(ring.reading());
         }
         return new Census(groups, rings, liveness);
     }

@@ -8,6 +8,7 @@ import io.quorate.adapter.grpc.GrpcServers;
 import io.quorate.adapter.grpc.Serving;
 import io.quorate.adapter.grpc.asking.OwnClient;
 import io.quorate.adapter.grpc.digest.DigestCodec;
+import io.quorate.adapter.grpc.dynamo.DynamoCodec;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.Identity;
@@ -139,7 +140,7 @@ public final class Node implements AutoCloseable {
                         identity(config, storage),
                         new GroupMailbox(loop, GroupId.FIRST, this::status),
                         storage.state()::clusterVersion,
-                        new DigestCodec(new SnapshotCodec(RaftParts.codec())),
+                        new DynamoCodec(new DigestCodec(new SnapshotCodec(RaftParts.codec()))),
                         new MetPeers(storage.directory().knownPeers()),
                         belonging,
                         Measuring.peers(metrics),
@@ -156,7 +157,7 @@ public final class Node implements AutoCloseable {
                                 Measuring.calls(metrics)),
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
-                        loop,
+                        steward.rings().before(loop),
                         Descriptors.ofProcess().clientConnections());
         this.commons =
                 new Commons(

@@ -22,6 +22,7 @@ import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalNewer;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.StateKind;
 import io.quorate.replica.snapshot.StateShelf;
 
 import java.io.IOException;
@@ -115,14 +116,15 @@ final class Restoration {
     }
 
     private void fill(Path journal, Path store) throws IOException {
-        try (StateShelf shelf = shelf(store)) {
+        try (StateShelf shelf = shelf(store, StateKind.KEY_VALUE)) {
             KeyValueMachine first = restoreState(saved, saved.first(), clusterId, shelf);
             List<Home> homes = first.directory().homes();
             saved.requireAll(homes);
             for (Home home : homes) {
                 Optional<Manifest> part = saved.next();
-                if (part.isPresent()) restore(home, part.get());
-                else delete(home, first, shelf);
+                if (part.isEmpty()) delete(home, first, shelf);
+                else if (home.ring().isPresent()) restoreRing(home.group(), part.get());
+                else restore(home, part.get());
             }
             saved.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
@@ -135,13 +137,22 @@ final class Restoration {
         }
     }
 
-    private StateShelf shelf(Path states) throws IOException {
-        return StateShelf.open(FileStates.open(states), new RocksStores(states, storeLimits));
+    private StateShelf shelf(Path states, StateKind kind) throws IOException {
+        return StateShelf.open(FileStates.open(states), new RocksStores(states, storeLimits), kind);
     }
 
     private void restore(Home home, Manifest part) throws IOException {
-        try (StateShelf shelf = shelf(Roster.states(dataDir, home.group()))) {
+        try (StateShelf shelf = shelf(Roster.states(dataDir, home.group()), StateKind.KEY_VALUE)) {
             bases.put(home.group(), restoreState(saved, part, clusterId, shelf).applied());
+        }
+    }
+
+    /** Each member gets the saved replica's rows. The new replicas then take new seats. */
+    private void restoreRing(GroupId ring, Manifest part) throws IOException {
+        try (StateShelf shelf = shelf(Roster.states(dataDir, ring), StateKind.RING)) {
+            saved.putOn(shelf, part);
+            if (!shelf.flush()) throw noRoom();
+            if (shelf.durableApplied().index() > 0) bases.put(ring, shelf.durableApplied());
         }
     }
 

@@ -55,6 +55,7 @@ final class Laws {
         ".kv..",
         ".lock..",
         ".watch..",
+        ".dynamo..",
         ""
     };
 

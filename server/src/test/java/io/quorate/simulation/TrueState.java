@@ -146,6 +146,7 @@ final class TrueState {
             case Command.CompactOlder older -> past.compact(older, time, revision);
             case Command.CreateKeyspace _,
                     Command.CreateHome _,
+                    Command.ChangeRing _,
                     Command.AlterKeyspace _,
                     Command.DeleteKeyspace _ ->
                     throw new AssertionError(command);

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -7,8 +8,10 @@ import java.util.SortedMap;
  *
  * @param otherGroups in the part of group 1: the further groups that the backup must hold, each
  *     with the name of its keyspace
+ * @param rings those of them that are the rings of quorum keyspaces
  */
-public record BackupPart(TakenSnapshot snapshot, SortedMap<Integer, String> otherGroups)
+public record BackupPart(
+        TakenSnapshot snapshot, SortedMap<Integer, String> otherGroups, Set<Integer> rings)
         implements Answer {
 
     @Override

@@ -73,6 +73,11 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     /** A new attempt begins, and replaces everything that earlier attempts received. */
     abstract void begun(ClientCall<Q, R> newAttempt);
 
+    /** The request of the attempt that begins now. */
+    Q request() {
+        return request;
+    }
+
     /** The attempt ended without an error. The input says whether there is an answer. */
     abstract Input ended();
 
@@ -183,7 +188,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         begun(made);
         made.start(this, headers);
         made.request(1);
-        made.sendMessage(request);
+        made.sendMessage(request());
         made.halfClose();
     }
 
@@ -206,7 +211,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         core.execute(() -> closed(status, trailers));
     }
 
-    private void closed(Status status, Metadata trailers) {
+    /** An attempt has ended. */
+    void closed(Status status, Metadata trailers) {
         Input input =
                 status.isOk() ? ended() : Refusals.read(status, trailers, sent(), this::routed);
         step(System.nanoTime(), input);

@@ -14,6 +14,7 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Makes the calls of a client with its options. The caller begins them. */
 final class Calls {
@@ -49,6 +50,12 @@ final class Calls {
                         && (enrolment.isEmpty() || enrolment.get().inFirst().isPresent());
     }
 
+    /** The same for a write that replaces what an earlier answer knew. */
+    Calls replacing(KeyContext seen) {
+        if (seen.equals(KeyContext.NONE)) return this;
+        return new Calls(core, options.replacing(seen), enrolment, pipeline);
+    }
+
     Undertaking put(Bytes key, Bytes value, Completion<? super PutResult> completion) {
         return put(key, value, Life.WITHOUT_END, completion);
     }
@@ -58,7 +65,11 @@ final class Calls {
     }
 
     Undertaking get(Bytes key, Completion<? super GetResult> completion) {
-        return plain(readKind(), Verb.GET, Requests.get(options, key), completion);
+        return plain(readKind(), Verb.GET, context -> Requests.get(context, key), completion);
+    }
+
+    Undertaking siblings(Bytes key, Completion<? super Siblings> completion) {
+        return plain(readKind(), Verb.SIBLINGS, context -> Requests.get(context, key), completion);
     }
 
     Undertaking delete(Keys keys, Completion<? super DeleteResult> completion) {
@@ -99,8 +110,13 @@ final class Calls {
                 options,
                 Aim.GUESSED,
                 Optional.empty(),
-                leg -> new RangeCall(leg, request, readKind(), sink),
+                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink),
                 sink::failed);
+    }
+
+    private RangeRequest fitted(RangeRequest request, Leg leg) {
+        if (!leg.group().isRing()) return request;
+        return request.toBuilder().setContext(options.inRing(leg.deadlineNanos())).build();
     }
 
     private <Q extends MessageLite, R, T extends Answer> Undertaking write(
@@ -108,7 +124,7 @@ final class Calls {
             Function<RequestContext, Q> request,
             Completion<? super T> completion) {
         if (enrolment.isEmpty()) {
-            return plain(CallKind.WRITE, verb, request.apply(options.context()), completion);
+            return plain(CallKind.WRITE, verb, request, completion);
         }
         if (!isDirect) {
             var unused = request.apply(options.context()); // throws here, and not on the event loop
@@ -137,10 +153,21 @@ final class Calls {
     }
 
     private <Q extends MessageLite, R, T extends Answer> Undertaking plain(
-            CallKind kind, Verb<Q, R, T> verb, Q request, Completion<? super T> completion) {
+            CallKind kind,
+            Verb<Q, R, T> verb,
+            Function<RequestContext, Q> requests,
+            Completion<? super T> completion) {
+        Q request = requests.apply(options.context());
         Completion<? super T> counting = counting(verb.method(), completion);
         Function<Leg, Undertaking> maker =
-                leg -> made(leg, kind, verb, request, leg.ending(counting));
+                leg -> {
+                    var ending = leg.ending(counting);
+                    if (pipeline.isPresent() || !leg.group().isRing()) {
+                        return made(leg, kind, verb, request, ending);
+                    }
+                    Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
+                    return new RingCall<>(leg, kind, verb, timed, ending);
+                };
         // In a pipeline a read waits for all that a write waits for, so it overtakes none.
         return pipeline.isPresent()
                 ? routed(Aim.KNOWN, enrolment, maker, counting)

@@ -34,6 +34,7 @@ final class Group {
     private final Map<CallKind, List<Pipe>> pipes = new EnumMap<>(CallKind.class);
     private final Set<Waits> waiting = new LinkedHashSet<>();
     private final Registrations registrations = new Registrations(this);
+    private boolean isRing;
 
     Group(Core core, int number, Routing routing) {
         this.core = core;
@@ -48,6 +49,15 @@ final class Group {
 
     int number() {
         return number;
+    }
+
+    /** Whether it is the ring of a quorum keyspace. Its "leader" is the member that wrote last. */
+    boolean isRing() {
+        return isRing;
+    }
+
+    void markAsRing() {
+        isRing = true;
     }
 
     Routing routing() {

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param revision of a write: the revision it made; of a read: the one it reflects
  * @param level the level that a read met; empty for a write
  * @param group the group to which term and revision belong; those of two groups cannot be compared
+ * @param quorum present if a quorum keyspace answered, whose term and revision are 0
  */
 public record Header(
         long clusterId,
@@ -23,7 +24,8 @@ public record Header(
         long epoch,
         long revision,
         Optional<Consistency> level,
-        int group) {
+        int group,
+        Optional<QuorumReceipt> quorum) {
 
     /** A receipt of group 1. */
     public Header(
@@ -33,11 +35,16 @@ public record Header(
             long epoch,
             long revision,
             Optional<Consistency> level) {
-        this(clusterId, node, term, epoch, revision, level, Groups.FIRST);
+        this(clusterId, node, term, epoch, revision, level, Groups.FIRST, Optional.empty());
     }
 
     /** Where the answer comes from, for the floors of a session. */
     public Floors.Place place() {
         return new Floors.Place(clusterId, epoch, revision, group);
+    }
+
+    /** For the next write of the key in a quorum keyspace; none in another keyspace. */
+    public KeyContext context() {
+        return quorum.map(QuorumReceipt::context).orElse(KeyContext.NONE);
     }
 }

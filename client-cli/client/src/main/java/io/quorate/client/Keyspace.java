@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import java.util.Optional;
+
 /**
  * A keyspace: how much it holds, and its limits.
  *
@@ -11,6 +13,7 @@ package io.quorate.client;
  * @param bytesMax how many bytes it may hold; 0: no limit
  * @param valueBytesMax how many bytes one value may have; 0: {@link Limits#VALUE_BYTES_MAX}
  * @param group the group that holds its keys
+ * @param ring of a quorum keyspace. Keys and bytes are then those of the member that answered
  */
 public record Keyspace(
         String name,
@@ -21,7 +24,8 @@ public record Keyspace(
         long keysMax,
         long bytesMax,
         long valueBytesMax,
-        int group) {
+        int group,
+        Optional<Ring> ring) {
 
     /** A keyspace of group 1. */
     public Keyspace(
@@ -42,6 +46,7 @@ public record Keyspace(
                 keysMax,
                 bytesMax,
                 valueBytesMax,
-                Groups.FIRST);
+                Groups.FIRST,
+                Optional.empty());
     }
 }

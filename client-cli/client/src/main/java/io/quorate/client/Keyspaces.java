@@ -12,9 +12,11 @@ import io.quorate.v1.CreateKeyspaceRequest;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.KeyspaceResponse;
+import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
+import io.quorate.v1.Replication;
 
 import java.util.Optional;
 
@@ -58,7 +60,29 @@ public final class Keyspaces {
                         .setKeyspace(creation(name, limits))
                         .setEngine(engine)
                         .build();
-        KeyspaceResult made = created(KeyspacesGrpc.getCreateInNewGroupMethod(), request);
+        return onceServed(created(KeyspacesGrpc.getCreateInNewGroupMethod(), request), deadline);
+    }
+
+    /**
+     * Creates a keyspace without a leader, which takes a write wherever W of its replicas are
+     * within reach.
+     *
+     * @param limits only that on the size of a value
+     * @throws DoneException if the keyspace exists, but no member served it in time
+     */
+    public KeyspaceResult createQuorum(
+            String name, KeyspaceLimits limits, QuorumSettings settings) {
+        long deadline = System.nanoTime() + client.options().timeoutNanos();
+        var request =
+                creation(name, limits).toBuilder()
+                        .setReplication(Replication.QUORUM)
+                        .setQuorum(QuorumWire.settings(settings))
+                        .build();
+        return onceServed(created(KeyspacesGrpc.getCreateMethod(), request), deadline);
+    }
+
+    private KeyspaceResult onceServed(KeyspaceResult made, long deadline) {
+        String name = made.keyspace().name();
         int group = made.keyspace().group();
         try {
             client.patient(deadline - System.nanoTime()).inGroup(group).keyspaces().describe(name);
@@ -96,7 +120,13 @@ public final class Keyspaces {
         KeyspaceResult made =
                 client.await(() -> first.ask(CallKind.WRITE, method, request, Keyspaces::result));
         Keyspace keyspace = made.keyspace();
-        client.execute(() -> client.core.routes().of(keyspace.name()).learn(keyspace.group()));
+        var route =
+                KeyspaceRoute.newBuilder()
+                        .setKeyspace(keyspace.name())
+                        .setGroup(keyspace.group())
+                        .setQuorum(keyspace.ring().isPresent())
+                        .build();
+        client.execute(() -> client.core.routes().learn(route));
         return made;
     }
 
@@ -164,6 +194,9 @@ public final class Keyspaces {
                 keyspace.getLimits().getKeysMax(),
                 keyspace.getLimits().getBytesMax(),
                 keyspace.getLimits().getValueBytesMax(),
-                Wire.group(keyspace.getGroup()));
+                Wire.group(keyspace.getGroup()),
+                keyspace.hasRing()
+                        ? Optional.of(QuorumWire.ring(keyspace.getRing()))
+                        : Optional.empty());
     }
 }

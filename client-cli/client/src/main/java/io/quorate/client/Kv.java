@@ -47,8 +47,29 @@ public sealed interface Kv permits KvVerbs, Session {
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl);
 
     /**
+     * Stores a value in a quorum keyspace, in place of those that an earlier answer knew.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    PutResult put(Bytes key, Bytes value, KeyContext seen);
+
+    /** Stores a value in a quorum keyspace, in place of those that an earlier answer knew. */
+    CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen);
+
+    /**
+     * Reads all values of a key. Only in a quorum keyspace can there be more than one.
+     *
+     * @throws KvException if the read failed
+     */
+    Siblings siblings(Bytes key);
+
+    /** Reads all values of a key. */
+    CompletableFuture<Siblings> siblingsAsync(Bytes key);
+
+    /**
      * Reads one key.
      *
+     * @throws ConflictException if it has several values
      * @throws KvException if the read failed
      */
     GetResult get(Bytes key);
@@ -65,6 +86,16 @@ public sealed interface Kv permits KvVerbs, Session {
 
     /** Removes a key. */
     CompletableFuture<DeleteResult> deleteAsync(Bytes key);
+
+    /**
+     * Removes the values of a key in a quorum keyspace that an earlier answer knew.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    DeleteResult delete(Bytes key, KeyContext seen);
+
+    /** Removes the values of a key in a quorum keyspace that an earlier answer knew. */
+    CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen);
 
     /**
      * Removes the keys of a range, as one change; at most 10,000 keys and 2 MiB of values.

@@ -23,6 +23,7 @@ public abstract sealed class KvException extends RuntimeException
     private final String leaderNode;
     private final String leaderAddress;
     private final transient Optional<Floors.Place> receipt;
+    private transient Header ofRing;
 
     KvException(Failure failure) {
         super(words(failure));
@@ -109,5 +110,14 @@ public abstract sealed class KvException extends RuntimeException
     /** The leader that the client last heard of; empty strings if it knows none. */
     public LeaderHint leader() {
         return new LeaderHint(leaderNode, leaderAddress);
+    }
+
+    /** Keeps what a quorum keyspace answered beside the failure, before any caller has this. */
+    final void answeredWith(Header header) {
+        ofRing = header;
+    }
+
+    final Optional<Header> ofRing() {
+        return Optional.ofNullable(ofRing);
     }
 }

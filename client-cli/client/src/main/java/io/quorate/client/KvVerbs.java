@@ -59,6 +59,37 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
     }
 
     @Override
+    public PutResult put(Bytes key, Bytes value, KeyContext seen) {
+        return await(future -> calls.replacing(seen).put(key, value, future));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen) {
+        return async(future -> calls.replacing(seen).put(key, value, future));
+    }
+
+    /** Stores a value in a quorum keyspace, in place of those that an earlier answer knew. */
+    public void put(
+            Bytes key, Bytes value, KeyContext seen, Completion<? super PutResult> completion) {
+        begin(completion, guarded -> calls.replacing(seen).put(key, value, guarded));
+    }
+
+    @Override
+    public Siblings siblings(Bytes key) {
+        return await(future -> calls.siblings(key, future));
+    }
+
+    @Override
+    public CompletableFuture<Siblings> siblingsAsync(Bytes key) {
+        return async(future -> calls.siblings(key, future));
+    }
+
+    /** Reads all values of a key. */
+    public void siblings(Bytes key, Completion<? super Siblings> completion) {
+        begin(completion, guarded -> calls.siblings(key, guarded));
+    }
+
+    @Override
     public GetResult get(Bytes key) {
         return await(future -> calls.get(key, future));
     }
@@ -91,6 +122,16 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
     /** Removes a key. */
     public void delete(Bytes key, Completion<? super DeleteResult> completion) {
         begin(completion, guarded -> calls.delete(Keys.of(key), guarded));
+    }
+
+    @Override
+    public DeleteResult delete(Bytes key, KeyContext seen) {
+        return await(future -> calls.replacing(seen).delete(Keys.of(key), future));
+    }
+
+    @Override
+    public CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen) {
+        return async(future -> calls.replacing(seen).delete(Keys.of(key), future));
     }
 
     @Override

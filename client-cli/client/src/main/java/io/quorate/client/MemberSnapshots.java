@@ -12,9 +12,11 @@ import io.quorate.v1.TakeSnapshotRequest;
 import io.quorate.v1.TakeSnapshotResponse;
 
 import java.util.Collections;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The snapshots of one member. Thread-safe. Made by {@link KvClient#snapshotsOf}. */
 public final class MemberSnapshots {
@@ -56,7 +58,12 @@ public final class MemberSnapshots {
         var others = new TreeMap<Integer, String>();
         for (KeyspaceRoute route : response.getOtherGroupsList())
             others.put(route.getGroup(), route.getKeyspace());
-        return new BackupPart(taken(response), Collections.unmodifiableSortedMap(others));
+        Set<Integer> rings =
+                response.getOtherGroupsList().stream()
+                        .filter(KeyspaceRoute::getQuorum)
+                        .map(KeyspaceRoute::getGroup)
+                        .collect(Collectors.toUnmodifiableSet());
+        return new BackupPart(taken(response), Collections.unmodifiableSortedMap(others), rings);
     }
 
     /**

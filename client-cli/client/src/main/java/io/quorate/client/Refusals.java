@@ -55,7 +55,7 @@ final class Refusals {
     }
 
     /** None if it cannot be read, or if a proxy has given the failure another code. */
-    private static Optional<ErrorDetail> detail(Status status, Metadata trailers) {
+    static Optional<ErrorDetail> detail(Status status, Metadata trailers) {
         try {
             com.google.rpc.Status rpc = StatusProto.fromStatusAndTrailers(status, trailers);
             if (rpc == null) return Optional.empty();
@@ -149,6 +149,8 @@ final class Refusals {
             case STATES_DIVIDED -> Reason.STATES_DIVIDED;
             case KEYSPACE_EXISTS -> Reason.KEYSPACE_EXISTS;
             case KEYSPACE_FULL -> Reason.KEYSPACE_FULL;
+            case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
+            case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
             case WRONG_CLUSTER -> Reason.WRONG_CLUSTER;
             case ERROR_REASON_UNSPECIFIED -> Reason.PROTOCOL_BROKEN;
             case UNRECOGNIZED -> Reason.OTHER;

@@ -6,6 +6,7 @@ import io.quorate.v1.RequestContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 
 /** How the client makes a call. Immutable, so many calls can share one. */
 public final class RequestOptions {
@@ -19,24 +20,27 @@ public final class RequestOptions {
     private static final RequestOptions DEFAULT =
             new RequestOptions(
                     Duration.ofSeconds(5),
-                    Consistency.LINEARIZABLE,
+                    Optional.empty(),
                     "",
                     Optional.empty(),
-                    OptionalInt.empty());
+                    OptionalInt.empty(),
+                    Optional.empty());
 
     private final long timeoutNanos;
-    private final Consistency consistency;
+    private final Optional<Consistency> consistency;
     private final String keyspace;
     private final Optional<Fence> fence;
     private final OptionalInt group;
+    private final Optional<io.quorate.v1.QuorumOptions> quorum;
     private final RequestContext context;
 
     private RequestOptions(
             Duration timeout,
-            Consistency consistency,
+            Optional<Consistency> consistency,
             String keyspace,
             Optional<Fence> fence,
-            OptionalInt group) {
+            OptionalInt group,
+            Optional<io.quorate.v1.QuorumOptions> quorum) {
         if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "a timeout is from 1 ms to 24 h, not " + timeout.toNanos() + " ns");
@@ -46,8 +50,10 @@ public final class RequestOptions {
         this.keyspace = keyspace;
         this.fence = fence;
         this.group = group;
+        this.quorum = quorum;
         var asked = RequestContext.newBuilder().setKeyspace(keyspace);
-        ask(asked, consistency, timeout);
+        ask(asked, consistency(), timeout);
+        quorum.ifPresent(asked::setQuorum);
         fence.ifPresent(behind -> asked.setFence(behind.message()));
         this.context = asked.build();
     }
@@ -80,17 +86,19 @@ public final class RequestOptions {
 
     /** The same, with a time limit for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
-        return new RequestOptions(timeout, consistency, keyspace, fence, group);
+        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum);
     }
 
     /** The same, with a level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
-        return new RequestOptions(Duration.ofNanos(timeoutNanos), level, keyspace, fence, group);
+        return new RequestOptions(
+                Duration.ofNanos(timeoutNanos), Optional.of(level), keyspace, fence, group, quorum);
     }
 
     /** The same, in a keyspace; empty: the default one. */
     public RequestOptions withKeyspace(String name) {
-        return new RequestOptions(Duration.ofNanos(timeoutNanos), consistency, name, fence, group);
+        return new RequestOptions(
+                Duration.ofNanos(timeoutNanos), consistency, name, fence, group, quorum);
     }
 
     /**
@@ -99,7 +107,32 @@ public final class RequestOptions {
      */
     public RequestOptions withFence(Fence behind) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos), consistency, keyspace, Optional.of(behind), group);
+                Duration.ofNanos(timeoutNanos),
+                consistency,
+                keyspace,
+                Optional.of(behind),
+                group,
+                quorum);
+    }
+
+    /** The same with R and W for a quorum keyspace. Other keyspaces refuse writes with them. */
+    public RequestOptions withQuorum(QuorumOptions options) {
+        return with(QuorumWire.options(options));
+    }
+
+    /** The same for a write that replaces what an earlier answer knew. */
+    RequestOptions replacing(KeyContext seen) {
+        return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
+    }
+
+    private RequestOptions with(io.quorate.v1.QuorumOptions other) {
+        return new RequestOptions(
+                Duration.ofNanos(timeoutNanos),
+                consistency,
+                keyspace,
+                fence,
+                group,
+                Optional.of(other));
     }
 
     /** The time limit of the whole call, in nanoseconds. */
@@ -107,9 +140,9 @@ public final class RequestOptions {
         return timeoutNanos;
     }
 
-    /** The level of reads. */
+    /** The level of reads. If none was set, a quorum keyspace reads R replicas instead. */
     public Consistency consistency() {
-        return consistency;
+        return consistency.orElse(Consistency.LINEARIZABLE);
     }
 
     /** The same for calls that go to a given group, wherever their keyspace lives. */
@@ -121,7 +154,8 @@ public final class RequestOptions {
                 consistency,
                 keyspace,
                 fence,
-                OptionalInt.of(number));
+                OptionalInt.of(number),
+                quorum);
     }
 
     /** The group of the calls; empty if the client has to find that of the keyspace. */
@@ -147,5 +181,17 @@ public final class RequestOptions {
 
     RequestContext context() {
         return context;
+    }
+
+    /**
+     * The context for a ring. The member gives up before the client does, because its answer says
+     * what became of a write.
+     */
+    RequestContext inRing(long deadlineNanos) {
+        var asked = context.toBuilder();
+        if (consistency.isEmpty()) asked.clearLevel();
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        asked.getQuorumBuilder().setTimeoutMs(Math.max(1, leftMillis / 2));
+        return asked.build();
     }
 }

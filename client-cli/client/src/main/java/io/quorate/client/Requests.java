@@ -34,12 +34,9 @@ final class Requests {
                 .build();
     }
 
-    static GetRequest get(RequestOptions options, Bytes key) {
+    static GetRequest get(RequestContext context, Bytes key) {
         checkKey(key);
-        return GetRequest.newBuilder()
-                .setContext(options.context())
-                .setKey(key.byteString())
-                .build();
+        return GetRequest.newBuilder().setContext(context).setKey(key.byteString()).build();
     }
 
     static DeleteRequest delete(RequestContext context, Keys keys) {

@@ -70,7 +70,7 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
     /** A server that cannot describe keyspaces has no groups either. */
     @Override
     void failed(KvException why) {
-        if (elsewhere.isPresent()) found.succeeded(Wire.group(elsewhere.get().getGroup()));
+        if (elsewhere.isPresent()) found.succeeded(core().routes().groupOf(elsewhere.get()));
         else if (why.reason() == Reason.UNSUPPORTED) found.succeeded(Groups.FIRST);
         else found.failed(why);
     }

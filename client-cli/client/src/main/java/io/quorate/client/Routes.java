@@ -40,12 +40,14 @@ final class Routes {
 
     private Group met(int number) {
         Consumer<LeaderHint> log =
-                leader ->
-                        Log.info(
-                                "Group {} has a new leader: {} at {}",
-                                number,
-                                leader.node(),
-                                leader.address());
+                leader -> {
+                    if (group(number).isRing()) return;
+                    Log.info(
+                            "Group {} has a new leader: {} at {}",
+                            number,
+                            leader.node(),
+                            leader.address());
+                };
         return new Group(core, number, first.routing().forAnotherGroup(log));
     }
 
@@ -90,7 +92,14 @@ final class Routes {
 
     /** A member has said where a keyspace lives. */
     void learn(KeyspaceRoute route) {
-        of(route.getKeyspace()).learn(Wire.group(route.getGroup()));
+        of(route.getKeyspace()).learn(groupOf(route));
+    }
+
+    /** The number of a route's group. From now on the client knows whether that is a ring. */
+    int groupOf(KeyspaceRoute route) {
+        int number = Wire.group(route.getGroup());
+        if (route.getQuorum()) group(number).markAsRing();
+        return number;
     }
 
     /** A group does not hold a keyspace. */

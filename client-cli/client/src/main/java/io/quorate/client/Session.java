@@ -21,21 +21,34 @@ import java.util.function.Supplier;
  * it. Thread-safe: one call comes before another if its result had arrived when the other began.
  * The guarantees do not relate overlapping calls, nor do they cover writes whose outcome is
  * unknown.
+ *
+ * <p>In a quorum keyspace, a write replaces what the session last read or wrote of its key, if that
+ * is among its last 1,024 keys. The token does not carry these contexts.
  */
 public final class Session implements Kv {
 
     private final KvClient client;
     private final Set<Guarantee> guarantees;
     private final AtomicReference<Floors> floors;
+    private final KnownContexts contexts;
 
     Session(KvClient client, Token token, Set<Guarantee> guarantees) {
-        this(client, EnumSet.copyOf(guarantees), new AtomicReference<>(token.floors()));
+        this(
+                client,
+                EnumSet.copyOf(guarantees),
+                new AtomicReference<>(token.floors()),
+                new KnownContexts());
     }
 
-    private Session(KvClient client, Set<Guarantee> guarantees, AtomicReference<Floors> floors) {
+    private Session(
+            KvClient client,
+            Set<Guarantee> guarantees,
+            AtomicReference<Floors> floors,
+            KnownContexts contexts) {
         this.client = client;
         this.guarantees = guarantees;
         this.floors = floors;
+        this.contexts = contexts;
     }
 
     /** The token that records what this session has seen so far. */
@@ -65,7 +78,7 @@ public final class Session implements Kv {
      * @param other at least one
      */
     public Session with(Set<Guarantee> other) {
-        return new Session(client, EnumSet.copyOf(other), floors);
+        return new Session(client, EnumSet.copyOf(other), floors, contexts);
     }
 
     /**
@@ -73,7 +86,7 @@ public final class Session implements Kv {
      * session has seen.
      */
     public Session keyspace(String name) {
-        return new Session(client.keyspace(name), guarantees, floors);
+        return new Session(client.keyspace(name), guarantees, floors, contexts);
     }
 
     /** A client whose calls carry the session's current token. */
@@ -87,11 +100,35 @@ public final class Session implements Kv {
     }
 
     private void readAt(Header header) {
-        floors.updateAndGet(mine -> mine.afterRead(header.place()));
+        if (header.quorum().isPresent()) inRing(header);
+        else floors.updateAndGet(mine -> mine.afterRead(header.place()));
     }
 
     private void wrote(Answer answer) {
-        floors.updateAndGet(mine -> mine.afterWrite(answer.header().place()));
+        if (answer.header().quorum().isPresent()) inRing(answer.header());
+        else wroteAt(answer.header().place());
+    }
+
+    private void wroteAt(Floors.Place made) {
+        floors.updateAndGet(mine -> mine.afterWrite(made));
+    }
+
+    /** Only the member knows which writes an answer depends on, so its token counts. */
+    private void inRing(Header header) {
+        if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
+            merge(after.token());
+        }
+    }
+
+    /** Makes a call for one key, and also records its context. */
+    private <T extends Answer> CompletableFuture<T> keyed(
+            Bytes key, Consumer<T> note, BiFunction<Calls, Completion<T>, Undertaking> call) {
+        String keyspace = client.options().keyspace();
+        return noted(note, (calls, end) -> call.apply(calls, contexts.noting(keyspace, key, end)));
+    }
+
+    private KeyContext seen(Bytes key) {
+        return contexts.of(client.options().keyspace(), key);
     }
 
     /** Makes a call with the session's current token, and records its result in the session. */
@@ -114,7 +151,8 @@ public final class Session implements Kv {
             // If the operation was done, later reads must show it, although its answer is lost.
             @Override
             public void failed(KvException why) {
-                why.receipt().ifPresent(made -> floors.updateAndGet(mine -> mine.afterWrite(made)));
+                if (why.ofRing().isPresent()) inRing(why.ofRing().get());
+                else why.receipt().ifPresent(Session.this::wroteAt);
                 then.failed(why);
             }
         };
@@ -122,73 +160,113 @@ public final class Session implements Kv {
 
     @Override
     public PutResult put(Bytes key, Bytes value) {
-        return client.await(
-                () -> noted(this::wrote, (calls, noting) -> calls.put(key, value, noting)));
-    }
-
-    @Override
-    public PutResult put(Bytes key, Bytes value, long lease) {
-        return client.await(() -> put(key, value, () -> Life.of(lease)));
-    }
-
-    @Override
-    public PutResult put(Bytes key, Bytes value, Duration ttl) {
-        return client.await(() -> put(key, value, () -> Life.of(ttl)));
-    }
-
-    @Override
-    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease) {
-        return client.userFuture(put(key, value, () -> Life.of(lease)));
-    }
-
-    @Override
-    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl) {
-        return client.userFuture(put(key, value, () -> Life.of(ttl)));
-    }
-
-    /** A time to live that is out of bounds fails the future. */
-    private CompletableFuture<PutResult> put(Bytes key, Bytes value, Supplier<Life> life) {
-        return noted(this::wrote, (calls, noting) -> calls.put(key, value, life.get(), noting));
+        return put(key, value, seen(key));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value) {
-        return client.userFuture(
-                noted(this::wrote, (calls, noting) -> calls.put(key, value, noting)));
+        return putAsync(key, value, seen(key));
+    }
+
+    @Override
+    public PutResult put(Bytes key, Bytes value, KeyContext seen) {
+        return client.await(() -> put(key, value, seen, () -> Life.WITHOUT_END));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen) {
+        return client.userFuture(put(key, value, seen, () -> Life.WITHOUT_END));
+    }
+
+    @Override
+    public PutResult put(Bytes key, Bytes value, long lease) {
+        return client.await(() -> put(key, value, seen(key), () -> Life.of(lease)));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease) {
+        return client.userFuture(put(key, value, seen(key), () -> Life.of(lease)));
+    }
+
+    @Override
+    public PutResult put(Bytes key, Bytes value, Duration ttl) {
+        return client.await(() -> put(key, value, seen(key), () -> Life.of(ttl)));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl) {
+        return client.userFuture(put(key, value, seen(key), () -> Life.of(ttl)));
+    }
+
+    /** A time to live that is out of bounds fails the future. */
+    private CompletableFuture<PutResult> put(
+            Bytes key, Bytes value, KeyContext seen, Supplier<Life> life) {
+        return keyed(
+                key,
+                this::wrote,
+                (calls, end) -> calls.replacing(seen).put(key, value, life.get(), end));
     }
 
     @Override
     public GetResult get(Bytes key) {
-        return client.await(() -> noted(this::read, (calls, noting) -> calls.get(key, noting)));
+        return client.await(() -> keyed(key, this::read, (calls, end) -> calls.get(key, end)));
     }
 
     @Override
     public CompletableFuture<GetResult> getAsync(Bytes key) {
-        return client.userFuture(noted(this::read, (calls, noting) -> calls.get(key, noting)));
+        return client.userFuture(keyed(key, this::read, (calls, end) -> calls.get(key, end)));
+    }
+
+    @Override
+    public Siblings siblings(Bytes key) {
+        return client.await(() -> keyed(key, this::read, (calls, end) -> calls.siblings(key, end)));
+    }
+
+    @Override
+    public CompletableFuture<Siblings> siblingsAsync(Bytes key) {
+        return client.userFuture(keyed(key, this::read, (calls, end) -> calls.siblings(key, end)));
     }
 
     @Override
     public DeleteResult delete(Bytes key) {
-        return client.await(
-                () -> noted(this::deleted, (calls, noting) -> calls.delete(Keys.of(key), noting)));
+        return delete(key, seen(key));
     }
 
     @Override
     public CompletableFuture<DeleteResult> deleteAsync(Bytes key) {
-        return client.userFuture(
-                noted(this::deleted, (calls, noting) -> calls.delete(Keys.of(key), noting)));
+        return deleteAsync(key, seen(key));
+    }
+
+    @Override
+    public DeleteResult delete(Bytes key, KeyContext seen) {
+        return client.await(() -> remove(key, seen));
+    }
+
+    @Override
+    public CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen) {
+        return client.userFuture(remove(key, seen));
     }
 
     @Override
     public DeleteResult delete(Keys keys) {
-        return client.await(
-                () -> noted(this::deleted, (calls, noting) -> calls.delete(keys, noting)));
+        return client.await(() -> remove(keys));
     }
 
     @Override
     public CompletableFuture<DeleteResult> deleteAsync(Keys keys) {
-        return client.userFuture(
-                noted(this::deleted, (calls, noting) -> calls.delete(keys, noting)));
+        return client.userFuture(remove(keys));
+    }
+
+    private CompletableFuture<DeleteResult> remove(Bytes key, KeyContext seen) {
+        return keyed(
+                key,
+                this::deleted,
+                (calls, end) -> calls.replacing(seen).delete(Keys.of(key), end));
+    }
+
+    private CompletableFuture<DeleteResult> remove(Keys keys) {
+        if (keys instanceof Keys.One one) return remove(one.key(), seen(one.key()));
+        return noted(this::deleted, (calls, end) -> calls.delete(keys, end));
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.quorate.client.core.Floors;
 import io.quorate.v1.GroupFloor;
+import io.quorate.v1.RingFloor;
 import io.quorate.v1.SessionFloors;
 import io.quorate.v1.SessionToken;
 import io.quorate.v1.VectorFloor;
@@ -96,7 +97,13 @@ public final class Token {
         for (VectorFloor vector : floors.getVectorsList()) {
             vectors.put(vector.getKeyspace(), new TreeMap<>(vector.getCountersMap()));
         }
-        return new Floors(floors.getClusterId(), floors.getEpoch(), groups, vectors);
+        SortedMap<Integer, Floors.RingFloor> rings = new TreeMap<>();
+        for (RingFloor ring : floors.getRingsList()) {
+            rings.put(
+                    ring.getGroup(),
+                    new Floors.RingFloor(ring.getReadList(), ring.getWrittenList()));
+        }
+        return new Floors(floors.getClusterId(), floors.getEpoch(), groups, vectors, rings);
     }
 
     private static ByteString encode(Floors floors) {
@@ -119,6 +126,12 @@ public final class Token {
                                         VectorFloor.newBuilder()
                                                 .setKeyspace(keyspace)
                                                 .putAllCounters(counters)));
+        for (var ring : floors.rings().entrySet()) {
+            message.addRingsBuilder()
+                    .setGroup(ring.getKey())
+                    .addAllRead(ring.getValue().read())
+                    .addAllWritten(ring.getValue().written());
+        }
         ByteString content = message.build().toByteString();
         return SessionToken.newBuilder()
                 .setFloors(content)
@@ -167,6 +180,7 @@ public final class Token {
                                         .append(floor.read())
                                         .append(" and written revision ")
                                         .append(floor.write()));
+        floors.rings().keySet().forEach(ring -> words.append("; it has used ring ").append(ring));
         if (!floors.vectors().isEmpty()) {
             words.append("; keyspaces without a leader: ").append(floors.vectors());
         }
@@ -174,7 +188,7 @@ public final class Token {
     }
 
     private boolean spansGroups() {
-        return !floors.groups().tailMap(Groups.FIRST + 1).isEmpty();
+        return !floors.groups().tailMap(Groups.FIRST + 1).isEmpty() || !floors.rings().isEmpty();
     }
 
     @Override

@@ -11,13 +11,15 @@ import io.quorate.client.core.Sent;
 import java.util.function.Function;
 
 /** A call with one answer. */
-final class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R> {
+sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R>
+        permits RingCall {
 
     static final Input NO_ANSWER = new Input.Broken(Sent.MAYBE, "an empty answer");
 
     private final Function<R, T> reader;
     private final Completion<? super T> completion;
     private T result;
+    private ConflictException conflict;
 
     UnaryCall(
             Group group,
@@ -34,23 +36,30 @@ final class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q
     @Override
     void begun(ClientCall<Q, R> newAttempt) {
         result = null;
+        conflict = null;
     }
 
     @Override
     public void onMessage(R message) {
-        result = reader.apply(message);
+        try {
+            result = reader.apply(message);
+        } catch (ConflictException several) {
+            conflict = several;
+        }
     }
 
     @Override
     Input ended() {
-        if (result == null) return NO_ANSWER;
-        core().routing().met(result.header().clusterId());
-        return new Input.Answered(result.header().node());
+        if (result == null && conflict == null) return NO_ANSWER;
+        Header header = conflict == null ? result.header() : conflict.siblings().header();
+        core().routing().met(header.clusterId());
+        return new Input.Answered(header.node());
     }
 
     @Override
     void succeeded() {
-        completion.succeeded(result);
+        if (conflict == null) completion.succeeded(result);
+        else completion.failed(conflict);
     }
 
     @Override

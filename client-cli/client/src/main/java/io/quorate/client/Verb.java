@@ -64,6 +64,9 @@ record Verb<Q, R, T extends Answer>(
                     PipelineResult::getGet,
                     Wire::get);
 
+    static final Verb<GetRequest, GetResponse, Siblings> SIBLINGS =
+            new Verb<>(GET.method, GET.onStream, GET.resultCase, GET.answer, QuorumWire::siblings);
+
     PipelineOperation operation(Q request) {
         return onStream.apply(PipelineOperation.newBuilder(), request).build();
     }

@@ -52,7 +52,10 @@ final class Wire {
                 header.getEpoch(),
                 header.getRevision(),
                 level,
-                group(header.getGroup()));
+                group(header.getGroup()),
+                header.hasQuorum()
+                        ? Optional.of(QuorumWire.receipt(header.getQuorum()))
+                        : Optional.empty());
     }
 
     /** Members leave the number of group 1 out. */
@@ -115,7 +118,13 @@ final class Wire {
         return new PutResult(header(response.getHeader()));
     }
 
+    /**
+     * @throws ConflictException if the key has several values
+     */
     static GetResult get(GetResponse response) {
+        if (response.getSiblingsCount() > 0) {
+            throw new ConflictException(QuorumWire.siblings(response));
+        }
         Optional<KeyValue> kv =
                 response.hasKv() ? Optional.of(keyValue(response.getKv())) : Optional.empty();
         return new GetResult(header(response.getHeader()), kv);

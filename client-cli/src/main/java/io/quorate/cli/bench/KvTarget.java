@@ -4,8 +4,10 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Completion;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Siblings;
 
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -17,6 +19,7 @@ public final class KvTarget {
 
     private static final byte[] KEY_OF_ZERO = "bench/000000000".getBytes(StandardCharsets.US_ASCII);
 
+    private final BitSet withSiblings = new BitSet();
     private final List<KvClient> keyspaces;
     private final Bytes[] values;
 
@@ -38,6 +41,11 @@ public final class KvTarget {
         this.keyspaces = List.copyOf(keyspaces);
         this.values = new Bytes[VALUES];
         for (int i = 0; i < VALUES; i++) values[i] = Bytes.wrap(value(i, valueBytes));
+    }
+
+    /** The keyspace with this index keeps siblings, which puts without a context would pile up. */
+    public void readBeforePuts(int keyspace) {
+        withSiblings.set(keyspace);
     }
 
     /** The key of a number. All stores that are compared use the same keys. */
@@ -71,8 +79,14 @@ public final class KvTarget {
         return new Requests() {
             @Override
             public void issue(long n, Target.Completion done) {
-                keyspaceOf(n)
-                        .put(Bytes.wrap(keyBytes(n)), values[(int) (n % VALUES)], new Ending(done));
+                KvClient there = keyspaceOf(n);
+                Bytes key = Bytes.wrap(keyBytes(n));
+                Bytes value = values[(int) (n % VALUES)];
+                if (withSiblings.get((int) (n % keyspaces.size()))) {
+                    there.siblings(key, new Replacing(there, key, value, new Ending(done)));
+                } else {
+                    there.put(key, value, new Ending(done));
+                }
             }
         };
     }
@@ -82,7 +96,7 @@ public final class KvTarget {
         return new Requests() {
             @Override
             public void issue(long n, Target.Completion done) {
-                keyspaceOf(n).get(Bytes.wrap(keyBytes(n)), new Ending(done));
+                keyspaceOf(n).siblings(Bytes.wrap(keyBytes(n)), new Ending(done));
             }
         };
     }
@@ -107,6 +121,19 @@ public final class KvTarget {
         @Override
         public void failed(KvException why) {
             done.failed(why.outcome() + " " + why.reason());
+        }
+    }
+
+    private record Replacing(KvClient there, Bytes key, Bytes value, Ending end)
+            implements Completion<Siblings> {
+        @Override
+        public void succeeded(Siblings found) {
+            there.put(key, value, found.context(), end);
+        }
+
+        @Override
+        public void failed(KvException why) {
+            end.failed(why);
         }
     }
 }

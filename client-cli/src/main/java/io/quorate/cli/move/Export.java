@@ -31,7 +31,10 @@ public final class Export {
     public Export(KvClient client, String keyspace, Bytes prefix) {
         latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         isRevisionGiven = client.options().consistency() instanceof Consistency.AtRevision;
-        Header now = client.range(RangeQuery.prefix(prefix).keysOnly().limitedTo(1)).header();
+        RangeQuery first = RangeQuery.prefix(prefix).keysOnly().limitedTo(1);
+        Header now = client.range(first).header();
+        // A quorum keyspace has no revision to export, and refuses this read with its reason.
+        if (now.quorum().isPresent()) now = latest.range(first).header();
         String cluster = HexFormat.of().toHexDigits(now.clusterId());
         head = new ExportHead(cluster, keyspace, idOf(keyspace), prefix, now.revision());
     }

@@ -12,7 +12,9 @@ public enum Model {
      */
     SESSIONS,
     /** Both, with the same clients. */
-    ALL;
+    ALL,
+    /** What a quorum keyspace promises. A {@link QuorumRun} checks it. */
+    QUORUM;
 
     boolean includesLinearizability() {
         return this != SESSIONS;

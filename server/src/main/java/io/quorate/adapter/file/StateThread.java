@@ -127,4 +127,18 @@ public final class StateThread implements StateWork.Place {
             return false;
         }
     }
+
+    /**
+     * Waits for the current work, and then flushes and closes the shelf.
+     *
+     * @return false if the work takes longer; the shelf is then still open
+     */
+    public boolean closeShelf(Duration patience) throws IOException {
+        if (!hasEndedWithin(patience)) return false;
+        if (!shelf.flush())
+            LOG.warn(
+                    "did not flush the store, because the disk is full: the journal has all its data");
+        shelf.close();
+        return true;
+    }
 }

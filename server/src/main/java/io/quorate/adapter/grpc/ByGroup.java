@@ -139,8 +139,7 @@ final class ByGroup {
         if (served == null) throw notHeld(group);
         var handler = (port == Port.CLIENTS ? served.forClients() : served.forPeers()).get(method);
         if (handler != null) return handler;
-        throw Failures.unsupported(
-                "group " + group.value() + " does not serve " + method + "; not done");
+        throw KeyspaceFailures.needsOneOrder(method.substring(method.lastIndexOf('.') + 1));
     }
 
     /** A group that this node does not know may be newer than its directory. */

@@ -77,8 +77,7 @@ final class GroupServices implements GroupCalls {
         maintenance =
                 new MaintenanceService(
                         loop,
-                        arrivals,
-                        headers,
+                        Heading.of(arrivals, headers, failures),
                         failures,
                         group.snapshots(),
                         node.backups().another(),

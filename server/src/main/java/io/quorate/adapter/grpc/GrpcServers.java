@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.CallTracing;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.MeantForHere;
+import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.memory.Bounding;
 import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.memory.CallMemory;
@@ -195,6 +196,11 @@ public final class GrpcServers {
     /** Serves a consensus group from now on. On the loop. */
     public void serve(ServedGroup group) {
         groups.add(group.id(), new GroupServices(serving, line, group));
+    }
+
+    /** Serves a ring from now on. On the loop. */
+    public void serve(ServedRing ring, SnapshotSource snapshots) {
+        groups.add(ring.id(), new RingServices(serving, ring, snapshots));
     }
 
     /** Stops serving a group that has ended. On the loop. */

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc;
 
+import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 
@@ -13,6 +14,9 @@ public interface Holdings {
 
     /** The consensus groups that this node holds, ascending. */
     List<ServedGroup> groups();
+
+    /** The rings that this node holds, ascending. */
+    List<ServedRing> rings();
 
     /** Whether every group has completed the last change of the cluster's members. */
     boolean haveFollowed(Members cluster);

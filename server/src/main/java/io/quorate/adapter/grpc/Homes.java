@@ -3,6 +3,9 @@ package io.quorate.adapter.grpc;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.WireKeys;
+import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
+import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
@@ -14,6 +17,7 @@ import io.quorate.replica.Failure;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -65,8 +69,32 @@ final class Homes {
                         () -> Failures.invalid("the engine is none of " + String.join(", ", all)));
     }
 
+    /** The quorum keyspace with this name, if this is group 1, which deletes those. */
+    Optional<Keyspace> onRing(String name) {
+        return holdings.directory()
+                .named(name)
+                .filter(home -> group.id().isFirst() && home.ring().isPresent())
+                .map(Home::keyspace);
+    }
+
+    /** The wire form of a keyspace of this group's state. */
+    io.quorate.v1.Keyspace described(Keyspace keyspace) {
+        var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
+        for (ServedRing held : holdings.rings()) {
+            if (held.keyspace().id() == keyspace.id()) return RingKeyspaces.described(held);
+        }
+        group.state()
+                .directory()
+                .named(keyspace.name())
+                .flatMap(Home::ring)
+                .map(RingKeyspaces::described)
+                .ifPresent(plain::setRing);
+        return plain.build();
+    }
+
     /** The group that holds the keys of a keyspace of this group's state. */
-    GroupId groupOf(Keyspace keyspace) {
+    private GroupId groupOf(Keyspace keyspace) {
         return group.state().directory().named(keyspace.name()).map(Home::group).orElse(group.id());
     }
 

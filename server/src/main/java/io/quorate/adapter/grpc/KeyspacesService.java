@@ -9,6 +9,7 @@ import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
@@ -56,6 +57,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        if (request.getReplication() == Replication.QUORUM) {
+            createHome(request, members -> RingKeyspaces.found(request, members), responses);
+            return;
+        }
         Answers.checked(
                 responses, () -> change(creation(request), request.getContext(), responses));
     }
@@ -63,6 +68,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void createInNewGroup(
             CreateKeyspaceInNewGroupRequest request, StreamObserver<KeyspaceResponse> responses) {
+        if (request.getKeyspace().getReplication() == Replication.QUORUM) {
+            Answers.fail(responses, Failures.invalid("a quorum keyspace has no consensus group"));
+            return;
+        }
         createHome(
                 request.getKeyspace(),
                 members -> new Route.InGroup(homes.engine(request.getEngine()), members),
@@ -105,7 +114,11 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
+        if (request.hasQuorum() && request.getReplication() != Replication.QUORUM) {
+            throw Failures.invalid("copies, R and W are only for quorum keyspaces");
+        }
         return switch (request.getReplication()) {
+            case QUORUM -> Keyspace.Replication.QUORUM;
             case REPLICATION_UNSPECIFIED, CONSENSUS -> Keyspace.Replication.CONSENSUS;
             case UNRECOGNIZED ->
                     throw Failures.invalid("unknown replication " + request.getReplicationValue());
@@ -126,6 +139,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                 ? OptionalLong.of(request.getValueBytesMax())
                                 : OptionalLong.empty());
         named(
+                names,
                 request.getName(),
                 responses,
                 id ->
@@ -138,6 +152,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void delete(DeleteKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         named(
+                names.with(homes::onRing),
                 request.getName(),
                 responses,
                 id ->
@@ -147,7 +162,11 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                 homes.onceFree(responses)));
     }
 
-    private void named(String name, StreamObserver<KeyspaceResponse> responses, IntConsumer then) {
+    private static void named(
+            KeyspaceNames names,
+            String name,
+            StreamObserver<KeyspaceResponse> responses,
+            IntConsumer then) {
         Answers.checked(
                 responses,
                 () -> {
@@ -169,7 +188,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         }
         return KeyspaceResponse.newBuilder()
                 .setHeader(headers.ofWrite(standing, revision, session))
-                .setKeyspace(onWire(keyspace))
+                .setKeyspace(homes.described(keyspace))
                 .build();
     }
 
@@ -191,7 +210,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                                 .setHeader(level.header(headers, standing));
                                 state.keyspaces()
                                         .named(request.getName())
-                                        .ifPresent(found -> response.setKeyspace(onWire(found)));
+                                        .ifPresent(
+                                                found ->
+                                                        response.setKeyspace(
+                                                                homes.described(found)));
                                 Answers.send(responses, response.build());
                             });
                 });
@@ -214,7 +236,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                         ListKeyspacesResponse.newBuilder()
                                                 .setHeader(level.header(headers, standing));
                                 homes.keyspaces().stream()
-                                        .map(this::onWire)
+                                        .map(homes::described)
                                         .forEach(response::addKeyspaces);
                                 Answers.send(responses, response.build());
                             });
@@ -227,26 +249,5 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             throw Failures.invalid("keyspaces cannot be read at a past revision");
         }
         return level;
-    }
-
-    private io.quorate.v1.Keyspace onWire(Keyspace keyspace) {
-        KeyspaceLimits limits = keyspace.limits();
-        return io.quorate.v1.Keyspace.newBuilder()
-                .setName(keyspace.name())
-                .setId(keyspace.id())
-                .setGroup(Headers.onWire(homes.groupOf(keyspace)))
-                .setCreatedRevision(keyspace.createdRevision())
-                .setReplication(
-                        switch (keyspace.replication()) {
-                            case CONSENSUS -> Replication.CONSENSUS;
-                        })
-                .setLimits(
-                        io.quorate.v1.KeyspaceLimits.newBuilder()
-                                .setKeysMax(limits.keysMax())
-                                .setBytesMax(limits.bytesMax())
-                                .setValueBytesMax(limits.valueBytesMax()))
-                .setKeys(keyspace.usage().keys())
-                .setBytes(keyspace.usage().bytes())
-                .build();
     }
 }

@@ -3,17 +3,11 @@ package io.quorate.adapter.grpc;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.Home;
-import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
 import io.quorate.replica.Failure;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
 import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.v1.KeyspaceRoute;
@@ -22,7 +16,6 @@ import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
 import io.quorate.v1.ReleaseSnapshotRequest;
 import io.quorate.v1.ReleaseSnapshotResponse;
-import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TakeSnapshotRequest;
 import io.quorate.v1.TakeSnapshotResponse;
 
@@ -33,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -79,8 +71,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {}
 
     private final EventLoop loop;
-    private final Arrivals arrivals;
-    private final Headers headers;
+    private final Heading heading;
     private final Failures failures;
     private final SnapshotSource source;
     private final LongSupplier clock;
@@ -97,15 +88,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      */
     MaintenanceService(
             EventLoop loop,
-            Arrivals arrivals,
-            Headers headers,
+            Heading heading,
             Failures failures,
             SnapshotSource source,
             ByteRate rate,
             LongSupplier clock) {
         this.loop = loop;
-        this.arrivals = arrivals;
-        this.headers = headers;
+        this.heading = heading;
         this.failures = failures;
         this.source = source;
         this.clock = clock;
@@ -174,7 +163,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         Kept same = kept.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
         kept.put(manifest.id(), new Kept(manifest, holders, clock.getAsLong()));
-        withHeader(
+        heading.then(
                 responses,
                 header ->
                         Answers.send(
@@ -191,6 +180,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         return KeyspaceRoute.newBuilder()
                 .setKeyspace(home.keyspace().name())
                 .setGroup(home.group().value())
+                .setQuorum(home.ring().isPresent())
                 .build();
     }
 
@@ -267,7 +257,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                             "this member can no longer read the snapshot: take another one"));
             return;
         }
-        withHeader(
+        heading.then(
                 responses,
                 header ->
                         Answers.send(
@@ -283,7 +273,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> responses) {
         Bytes snapshot = Payloads.fromWire(request.getSnapshot());
         release(snapshot);
-        withHeader(
+        heading.then(
                 responses,
                 header ->
                         Answers.send(
@@ -297,21 +287,5 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         source.release(snapshot);
         if (of.holders() == 1) return;
         kept.put(snapshot, new Kept(of.manifest(), of.holders() - 1, of.usedNanos()));
-    }
-
-    private void withHeader(StreamObserver<?> responses, Consumer<ResponseHeader> then) {
-        var answer =
-                new ReadAnswer() {
-                    @Override
-                    public void serve(KeyValueMachine state, Standing standing) {
-                        then.accept(headers.ofRead(standing, Arrival.Level.EVENTUAL));
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        Answers.fail(responses, failures.of(failure));
-                    }
-                };
-        arrivals.post(new Arrival.Read(Arrival.Level.EVENTUAL, answer));
     }
 }

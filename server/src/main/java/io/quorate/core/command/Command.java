@@ -1,6 +1,8 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.engine.GroupId;
 
 import java.util.List;
 
@@ -140,6 +142,9 @@ public sealed interface Command {
 
     /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
     record CreateHome(CreateKeyspace keyspace, Route route) implements Command {}
+
+    /** Changes a ring in the directory. It has no result, and no effect if it is late. */
+    record ChangeRing(GroupId ring, RingChange change) implements Command {}
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}

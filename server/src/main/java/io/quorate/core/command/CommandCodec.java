@@ -2,6 +2,9 @@ package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.causal.RingCodec;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
@@ -41,6 +44,7 @@ public final class CommandCodec {
     private static final int RAISE_VERSION = 30;
     private static final int END_DUE = 31;
     private static final int CREATE_HOME = 32;
+    private static final int CHANGE_RING = 33;
 
     private static final int NO_FLAGS = 0;
 
@@ -91,6 +95,8 @@ public final class CommandCodec {
                 write(head(to, CREATE_HOME, NO_FLAGS), create.keyspace());
                 RouteCodec.write(to, create.route());
             }
+            case Command.ChangeRing(GroupId ring, RingChange change) ->
+                    RingCodec.write(head(to, CHANGE_RING, NO_FLAGS).varint(ring.value()), change);
             case Command.AlterKeyspace alter -> {
                 head(to, ALTER_KEYSPACE, flags(alter.limits())).varint(alter.keyspace());
                 alter.limits().keysMax().ifPresent(to::varint);
@@ -149,7 +155,8 @@ public final class CommandCodec {
                     Command.Txn _,
                     Command.CompareDigests _,
                     Command.CreateKeyspace _,
-                    Command.CreateHome _ ->
+                    Command.CreateHome _,
+                    Command.ChangeRing _ ->
                     256;
             case Command.Clock _,
                     Command.RegisterClient _,
@@ -211,6 +218,9 @@ public final class CommandCodec {
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case CREATE_KEYSPACE -> creation(reader);
             case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
+            case CHANGE_RING ->
+                    new Command.ChangeRing(
+                            new GroupId(reader.intVarint()), RingCodec.change(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());

@@ -27,7 +27,9 @@ public record Keyspace(
     /** How the members replicate a keyspace. */
     public enum Replication {
         /** By the group's log, in the same order on all members. */
-        CONSENSUS
+        CONSENSUS,
+        /** By the quorums of a ring. */
+        QUORUM
     }
 
     /** Whether a keyspace exists for clients. */
@@ -38,7 +40,8 @@ public record Keyspace(
         DELETED
     }
 
-    private static final List<Replication> REPLICATIONS = List.of(Replication.CONSENSUS);
+    private static final List<Replication> REPLICATIONS =
+            List.of(Replication.CONSENSUS, Replication.QUORUM);
     private static final List<Stage> STAGES = List.of(Stage.LIVE, Stage.DELETED);
 
     /** The default keyspace, for a state without a row of it. */

@@ -1,6 +1,7 @@
 package io.quorate.core.command;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 
@@ -25,4 +26,7 @@ public sealed interface Route {
             return first.find(node).isPresent() ? first : Members.NONE;
         }
     }
+
+    /** By quorums, without a leader. */
+    record OnRing(Ring ring) implements Route {}
 }

@@ -1,6 +1,8 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 public final class RouteCodec {
 
     private static final int IN_GROUP = 1;
+    private static final int ON_RING = 2;
 
     private RouteCodec() {}
 
@@ -22,6 +25,7 @@ public final class RouteCodec {
                     to.unsignedByte(IN_GROUP)
                             .sized(Bytes.utf8(engine.word()))
                             .sized(founders.encode());
+            case Route.OnRing(Ring ring) -> RingCodec.write(to.unsignedByte(ON_RING), ring);
         }
     }
 
@@ -29,6 +33,7 @@ public final class RouteCodec {
         int kind = from.unsignedByte();
         return switch (kind) {
             case IN_GROUP -> new Route.InGroup(engine(from), MembersCodec.decode(from.sized()));
+            case ON_RING -> new Route.OnRing(RingCodec.ring(from));
             default -> throw from.broken("has the unknown route " + kind);
         };
     }

@@ -1,10 +1,12 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.command.RouteCodec;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
@@ -63,6 +65,17 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
     public Directory without(int keyspace) {
         List<Home> left = homes.stream().filter(home -> home.keyspace().id() != keyspace).toList();
         return left.size() == homes.size() ? this : new Directory(edition + 1, last, left);
+    }
+
+    /** After the change of a ring; this directory if that has no effect. */
+    public Directory after(Command.ChangeRing asked, Members cluster) {
+        List<Home> next = new ArrayList<>(homes);
+        next.replaceAll(
+                home ->
+                        home.group().equals(asked.ring())
+                                ? home.after(asked.change(), cluster.voters())
+                                : home);
+        return next.equals(homes) ? this : new Directory(edition + 1, last, next);
     }
 
     /** The directory of a restored cluster. */

@@ -1,9 +1,15 @@
 package io.quorate.core.directory;
 
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+
+import java.util.Collection;
+import java.util.Optional;
 
 /**
  * Where one keyspace lives.
@@ -18,6 +24,20 @@ public record Home(GroupId group, Keyspace keyspace, Route route) {
         return switch (route) {
             case Route.InGroup old ->
                     new Home(group, keyspace, new Route.InGroup(old.engine(), Members.NONE));
+            case Route.OnRing(Ring old) -> on(old.restored());
         };
+    }
+
+    /** The ring of a quorum keyspace; empty for another. */
+    public Optional<Ring> ring() {
+        return route instanceof Route.OnRing(Ring ring) ? Optional.of(ring) : Optional.empty();
+    }
+
+    Home after(RingChange change, Collection<NodeId> voters) {
+        return ring().map(old -> on(old.after(change, voters))).orElse(this);
+    }
+
+    private Home on(Ring ring) {
+        return new Home(group, keyspace, new Route.OnRing(ring));
     }
 }

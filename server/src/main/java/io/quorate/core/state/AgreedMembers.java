@@ -27,6 +27,11 @@ final class AgreedMembers implements StateTable {
         return store.get(Family.META, Rows.MEMBERS_KEY).map(MembersCodec::decode);
     }
 
+    /** The members after the last entry, whichever batch it is in. */
+    Members now() {
+        return pending.map(MembersCodec::decode).or(this::committed).orElse(Members.NONE);
+    }
+
     Outcome change(Bytes encoded) {
         pending = Optional.of(encoded);
         return new Outcome.Nothing();

@@ -5,6 +5,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -46,6 +47,11 @@ final class DirectoryTable implements StateTable {
             pending = pending.with(created.keyspace(), command.route());
         }
         return outcome;
+    }
+
+    Outcome change(Command.ChangeRing command, Members cluster) {
+        pending = pending.after(command, cluster);
+        return new Outcome.Nothing();
     }
 
     /** Deletes a keyspace, and its home if it has one. */

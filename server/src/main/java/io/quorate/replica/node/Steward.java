@@ -44,6 +44,7 @@ public final class Steward {
     private final Residents residents;
     private final Host host;
     private final Spreading spreading;
+    private final Rings rings;
 
     /** The newest first, because it has the fewest clients that a hand-over would disturb. */
     private final SortedMap<GroupId, Ward> wards = new TreeMap<>(Comparator.reverseOrder());
@@ -59,12 +60,18 @@ public final class Steward {
         this.directory = stored;
         this.residents = residents;
         this.host = host;
+        this.rings = new Rings(residents, this::first, this::directory);
         this.spreading = new Spreading(self);
     }
 
     /** Cares for a consensus group from now on. Group 1 comes before the first look. */
     public void careFor(GroupId group, Engine engine, KeyValueMachine state) {
         wards.put(group, new Ward(group, engine, state, residents));
+    }
+
+    /** Cares for the rings. */
+    public Rings rings() {
+        return rings;
     }
 
     /** A group has moved out. */
@@ -94,6 +101,7 @@ public final class Steward {
         }
         if (nowNanos < nextLookNanos || directory.homes().isEmpty()) return;
         nextLookNanos = nowNanos + LOOK_NANOS;
+        rings.look();
         Members cluster = first().state.members().orElse(Members.NONE);
         for (Home home : first().state.directory().homes()) {
             Ward ward = wards.get(home.group());

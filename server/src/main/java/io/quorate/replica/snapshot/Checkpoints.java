@@ -2,8 +2,6 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.Home;
-import io.quorate.core.engine.LogId;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
@@ -32,12 +30,14 @@ final class Checkpoints {
 
     private final StateDisk disk;
     private final Stores stores;
+    private final StateKind kind;
     private final Map<Bytes, Checkpoint> taken = new TreeMap<>();
     private long lastNumber;
 
-    Checkpoints(StateDisk disk, Stores stores) {
+    Checkpoints(StateDisk disk, Stores stores, StateKind kind) {
         this.disk = disk;
         this.stores = stores;
+        this.kind = kind;
     }
 
     /**
@@ -61,27 +61,22 @@ final class Checkpoints {
             return Optional.empty();
         }
         List<SnapshotFile> files = files(disk.directory(name));
-        LogId applied;
-        long revision;
-        List<Home> homes;
+        StateKind.Summary state;
         try (Store copy = stores.openToRead(name)) {
-            var state = new KeyValueMachine(copy, 0);
-            applied = state.applied();
-            revision = state.revision();
-            homes = state.directory().homes();
+            state = kind.summary(copy);
         }
-        if (applied.index() == 0) {
+        if (state.applied().index() == 0) {
             disk.deleteDirectory(name);
             return Optional.empty();
         }
-        var manifest = new Manifest(applied, revision, files);
+        var manifest = new Manifest(state.applied(), state.revision(), files);
         Bytes id = manifest.id();
         Checkpoint same = taken.get(id);
         if (same != null) disk.deleteDirectory(name);
         taken.put(
                 id,
                 same == null
-                        ? new Checkpoint(name, manifest, homes, 1)
+                        ? new Checkpoint(name, manifest, state.homes(), 1)
                         : same.heldBy(same.holders() + 1));
         return Optional.of(manifest);
     }

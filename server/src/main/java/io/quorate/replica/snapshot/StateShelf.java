@@ -4,9 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.Digested;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFull;
@@ -28,6 +26,7 @@ public final class StateShelf implements AutoCloseable {
 
     private final StateDisk disk;
     private final Stores stores;
+    private final StateKind kind;
     private final Checkpoints checkpoints;
 
     private long liveNumber;
@@ -36,10 +35,11 @@ public final class StateShelf implements AutoCloseable {
     private Optional<Store> finished = Optional.empty();
     private Optional<Store> replaced = Optional.empty();
 
-    private StateShelf(StateDisk disk, Stores stores, long liveNumber, Store live) {
+    private StateShelf(StateDisk disk, Stores stores, StateKind kind, long liveNumber, Store live) {
         this.disk = disk;
         this.stores = stores;
-        this.checkpoints = new Checkpoints(disk, stores);
+        this.kind = kind;
+        this.checkpoints = new Checkpoints(disk, stores, kind);
         this.liveNumber = liveNumber;
         this.live = live;
     }
@@ -49,6 +49,12 @@ public final class StateShelf implements AutoCloseable {
      * need. Parts of an incoming snapshot stay. {@link #begin} checks which are still useful.
      */
     public static StateShelf open(StateDisk disk, Stores stores) throws IOException {
+        return open(disk, stores, StateKind.KEY_VALUE);
+    }
+
+    /** The same for any kind of state. */
+    public static StateShelf open(StateDisk disk, Stores stores, StateKind kind)
+            throws IOException {
         long highest = 0;
         for (Disk.Name name : disk.root().list()) {
             OptionalLong mark = StateNames.markNumber(name.name());
@@ -64,7 +70,7 @@ public final class StateShelf implements AutoCloseable {
                 throw new IOException("the store cannot take its digest: is the disk full?");
             }
             Incoming.forgetHashes(disk.directory(StateNames.state(number)));
-            var shelf = new StateShelf(disk, stores, number, live);
+            var shelf = new StateShelf(disk, stores, kind, number, live);
             if (isNew) shelf.mark(number);
             for (Disk.Name name : disk.root().list()) shelf.deleteIfOld(name);
             disk.root().forceDirectory();
@@ -115,7 +121,7 @@ public final class StateShelf implements AutoCloseable {
 
     /** The last entry that the live state has durably applied, read back from it. */
     public LogId durableApplied() {
-        return KeyValueMachine.durableApplied(live);
+        return kind.durableApplied(live);
     }
 
     /**
@@ -206,25 +212,7 @@ public final class StateShelf implements AutoCloseable {
     private Optional<String> whyNotSound(Store store, Manifest manifest) {
         Optional<String> damage = stores.whyDamaged(store);
         if (damage.isPresent()) return damage;
-        if (!Digested.prepare(store)) return Optional.of("this node could not store its digest");
-        var state = new KeyValueMachine(store, 0);
-        boolean isThis =
-                state.applied().equals(manifest.applied())
-                        && state.revision() == manifest.revision();
-        if (!isThis) {
-            return Optional.of(
-                    "it contains entries up to " + state.applied() + ", not " + manifest.applied());
-        }
-        try (DigestScan scan = state.view().scan()) {
-            while (scan.readOn(Long.MAX_VALUE)) {}
-            return scan.digest().equals(state.digest())
-                    ? Optional.empty()
-                    : Optional.of(
-                            "its rows have the digest "
-                                    + scan.digest()
-                                    + ", not "
-                                    + state.digest());
-        }
+        return kind.whyNotSound(store, manifest);
     }
 
     /** Durably makes the finished snapshot the live state. The old state is still open. */

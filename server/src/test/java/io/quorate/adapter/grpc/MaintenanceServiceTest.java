@@ -81,8 +81,10 @@ final class MaintenanceServiceTest {
         service =
                 new MaintenanceService(
                         loop.eventLoop(),
-                        this.new Turns(),
-                        new Headers(identity),
+                        Heading.of(
+                                this.new Turns(),
+                                new Headers(identity),
+                                new Failures(new PeerDirectory())),
                         new Failures(new PeerDirectory()),
                         this.new Source(),
                         new ByteRate(MIB, MIB),

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
@@ -12,6 +16,7 @@ import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
@@ -79,5 +84,29 @@ final class DirectoryTableTest {
                 assertEquals(each.digest(), scan.digest());
             }
         }
+    }
+
+    @Test
+    void aRingFollowsTheVotersOfTheEntryBeforeEvenInTheSameBatch() {
+        List<NodeId> old = List.of(new NodeId("n1"));
+        List<NodeId> next = List.of(new NodeId("n2"));
+        var settings = new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS);
+        Ring ring = Ring.found(settings, Bytes.wrap(new byte[Ring.SECRET_BYTES]), old);
+        apply(
+                new Command.CreateHome(
+                        new Command.CreateKeyspace(
+                                "carts", Keyspace.Replication.QUORUM, KeyspaceLimits.NONE),
+                        new Route.OnRing(ring)));
+        var follow = new Command.ChangeRing(new GroupId(2), new RingChange.Follow());
+        state.apply(
+                List.of(
+                        Members.withoutAddresses(next, List.of()).entry(1, 2),
+                        Entry.command(1, 3, CommandCodec.encode(follow))));
+        Directory changed = state.directory();
+        assertEquals(next, changed.homes().getFirst().ring().orElseThrow().replicas());
+
+        apply(follow);
+        apply(new Command.ChangeRing(new GroupId(3), new RingChange.Joined(1)));
+        assertEquals(changed, new KeyValueMachine(store).directory());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client.core;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -9,21 +10,23 @@ import java.util.function.BinaryOperator;
 
 /**
  * What a session has read and written. For each consensus group these are two numbers: the highest
- * revision that a read showed, and the highest that a write made. For each quorum keyspace it is a
- * version vector. Immutable, and small, because it keeps only the greater of two numbers. Terry and
- * others (1994, section 5.1) keep sets of writes, or vectors where the sets grow.
+ * revision that a read showed, and the highest that a write made. For each quorum keyspace they are
+ * two sets of writes. Immutable, and small, because it keeps only the greater of two numbers. Terry
+ * and others (1994, section 5.1) keep sets of writes, or vectors where the sets grow.
  *
  * @param clusterId the cluster that the revisions belong to; 0 before the first answer
  * @param epoch how often that cluster's state had been restored. The same revision of another epoch
  *     is another change
  * @param groups the floors of each group, by its number
- * @param vectors for each keyspace: how many changes of each node the session has seen
+ * @param vectors not used; tokens keep them
+ * @param rings the floors of each quorum keyspace, by the number of its ring
  */
 public record Floors(
         long clusterId,
         long epoch,
         SortedMap<Integer, Floor> groups,
-        SortedMap<String, SortedMap<String, Long>> vectors) {
+        SortedMap<String, SortedMap<String, Long>> vectors,
+        SortedMap<Integer, RingFloor> rings) {
 
     /** The group that holds all keyspaces without a group of their own. */
     public static final int FIRST_GROUP = 1;
@@ -65,8 +68,39 @@ public record Floors(
         }
     }
 
+    /**
+     * The floors in one quorum keyspace. Each is a set of the numbers of writes, as runs: the first
+     * number of a run, the one after its last, and so on.
+     */
+    public record RingFloor(List<Long> read, List<Long> written) {
+
+        /**
+         * Sorts the runs, and joins those that touch.
+         *
+         * @throws IllegalArgumentException if a run has no end
+         */
+        public RingFloor {
+            read = Runs.union(read, List.of());
+            written = Runs.union(written, List.of());
+        }
+
+        RingFloor join(RingFloor other) {
+            return new RingFloor(Runs.union(read, other.read), Runs.union(written, other.written));
+        }
+    }
+
+    /** Without quorum keyspaces. */
+    public Floors(
+            long clusterId,
+            long epoch,
+            SortedMap<Integer, Floor> groups,
+            SortedMap<String, SortedMap<String, Long>> vectors) {
+        this(clusterId, epoch, groups, vectors, Collections.emptySortedMap());
+    }
+
     /** Copies the maps. */
     public Floors {
+        rings = Collections.unmodifiableSortedMap(new TreeMap<>(rings));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         TreeMap<String, SortedMap<String, Long>> copies = new TreeMap<>();
         vectors.forEach(
@@ -83,7 +117,7 @@ public record Floors(
 
     /** Whether nothing was read or written yet. */
     public boolean isNone() {
-        return clusterId == 0 && groups.isEmpty() && vectors.isEmpty();
+        return clusterId == 0 && groups.isEmpty() && vectors.isEmpty() && rings.isEmpty();
     }
 
     /** The floors after a read with this origin. */
@@ -104,10 +138,10 @@ public record Floors(
     private Floors after(Place place, Floor floor) {
         if (place.epoch() < epoch) return this;
         boolean goesOn = clusterId == place.clusterId() && epoch == place.epoch();
-        SortedMap<Integer, Floor> next = goesOn ? new TreeMap<>(groups) : new TreeMap<>();
+        Floors kept = goesOn ? this : NONE;
+        SortedMap<Integer, Floor> next = new TreeMap<>(kept.groups);
         next.merge(place.group(), floor, Floor::join);
-        return new Floors(
-                place.clusterId(), place.epoch(), next, goesOn ? vectors : new TreeMap<>());
+        return new Floors(place.clusterId(), place.epoch(), next, kept.vectors, kept.rings);
     }
 
     /** The lowest revision at which a read of a group keeps these guarantees. */
@@ -155,7 +189,8 @@ public record Floors(
                 clusterId,
                 epoch,
                 joined(groups, other.groups, Floor::join),
-                joined(vectors, other.vectors, (one, two) -> joined(one, two, Math::max)));
+                joined(vectors, other.vectors, (one, two) -> joined(one, two, Math::max)),
+                joined(rings, other.rings, RingFloor::join));
     }
 
     private static <K, V> SortedMap<K, V> joined(

@@ -2,8 +2,9 @@ package io.quorate.client.core;
 
 /**
  * Why an operation failed. Members report the reasons up to {@link #WRONG_CLUSTER}, and the client
- * itself finds some of them too. The reasons from {@link #UNREACHABLE} on come from the client
- * alone. A later release may add reasons, so a {@code switch} over them needs a {@code default}.
+ * itself finds some of them too. The reasons from {@link #UNREACHABLE} to {@link #OTHER} come from
+ * the client alone. A later release may add reasons, so a {@code switch} over them needs a {@code
+ * default}.
  */
 public enum Reason {
     /** Only the leader takes this request, and another member leads. */
@@ -89,7 +90,13 @@ public enum Reason {
     /** The server's answer does not follow the protocol. */
     PROTOCOL_BROKEN(Remedy.NONE),
     /** A newer member's reason, which this client does not know. The facts have its words. */
-    OTHER(Remedy.NONE);
+    OTHER(Remedy.NONE),
+    /** Fewer replicas of a quorum keyspace answered than R or W asks for. */
+    TOO_FEW_REPLICAS(Remedy.ANOTHER_MEMBER),
+    /** The key has as many siblings as it may. Read it, and write with the context of that read. */
+    SIBLINGS_FULL(Remedy.NONE),
+    /** A get found several values of the key. */
+    CONFLICT(Remedy.NONE);
 
     private final Remedy remedy;
 

@@ -73,6 +73,15 @@ public final class KeyspaceNames {
         this.directory = directory;
     }
 
+    /** The same names, and further ones that this group answers for. */
+    public KeyspaceNames with(Function<String, Optional<Keyspace>> others) {
+        return new KeyspaceNames(
+                arrivals,
+                failures,
+                name -> applied.apply(name).or(() -> others.apply(name)),
+                directory);
+    }
+
     private static boolean isDefault(String name) {
         return name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
     }

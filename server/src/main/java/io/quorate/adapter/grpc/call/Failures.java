@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 public final class Failures {
 
     /** How long a client should wait after it met a full queue or no leader, in milliseconds. */
-    static final long RETRY_AFTER_MS = 20;
+    public static final long RETRY_AFTER_MS = 20;
 
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;

@@ -91,7 +91,9 @@ public final class Headers {
         if (context.getSessionToken().isEmpty() && context.getLevel() != ConsistencyLevel.SESSION) {
             return Optional.empty();
         }
-        return Optional.of(token(context));
+        Token token = token(context);
+        token.refuseOrderAfterRings(context.getGuaranteesList());
+        return Optional.of(token);
     }
 
     /** For a write that made a revision. */
@@ -140,12 +142,15 @@ public final class Headers {
     }
 
     private ResponseHeader.Builder of(Standing standing, long revision) {
+        return ofEpoch(standing.epoch()).setTerm(standing.term()).setRevision(revision);
+    }
+
+    /** Without term and revision, which a ring does not have. */
+    public ResponseHeader.Builder ofEpoch(long epoch) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)
                 .setNode(node)
                 .setGroup(onWire(group))
-                .setTerm(standing.term())
-                .setEpoch(standing.epoch())
-                .setRevision(revision);
+                .setEpoch(epoch);
     }
 }

@@ -81,7 +81,11 @@ public final class KeyspaceFailures {
                         + group
                         + ": use a client that knows groups; not done",
                 Failures.notDone(ErrorReason.UNSUPPORTED)
-                        .setRoute(KeyspaceRoute.newBuilder().setKeyspace(name).setGroup(group)));
+                        .setRoute(
+                                KeyspaceRoute.newBuilder()
+                                        .setKeyspace(name)
+                                        .setGroup(group)
+                                        .setQuorum(home.ring().isPresent())));
     }
 
     /** Why a write fails whose fence is a lock of another group. */
@@ -105,5 +109,13 @@ public final class KeyspaceFailures {
                 Code.NOT_FOUND,
                 "keyspace '" + name + "' does not exist; not done",
                 Failures.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** Why a quorum keyspace refuses something. */
+    public static StatusRuntimeException needsOneOrder(String what) {
+        return Failures.unsupported(
+                "a quorum keyspace has no single order of writes, and so no "
+                        + what
+                        + ": use a consensus keyspace; not done");
     }
 }

@@ -3,6 +3,9 @@ package io.quorate.adapter.grpc.call;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,5 +30,15 @@ public final class Requests {
 
     public static Bytes bytes(ByteString bytes) {
         return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Throws the call's status if the bounds, limit or content of a range are invalid. */
+    public static void checkRange(RangeRequest request) {
+        check(Limits.whyInvalidBound(bytes(request.getStart())));
+        check(Limits.whyInvalidBound(bytes(request.getEnd())));
+        if (request.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
+        if (request.getContent() == RangeContent.UNRECOGNIZED) {
+            throw Failures.invalid("unknown range content " + request.getContentValue());
+        }
     }
 }

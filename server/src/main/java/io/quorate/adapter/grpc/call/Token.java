@@ -6,11 +6,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.v1.GroupFloor;
+import io.quorate.v1.RingFloor;
 import io.quorate.v1.SessionFloors;
 import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.SessionToken;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
@@ -87,27 +89,89 @@ public final class Token {
             if (!groups.add(group.getGroup())) throw mangled("it names a group twice");
             if (group.getRead() < 0 || group.getWrite() < 0) throw mangled("a revision over 2^63");
         }
+        for (RingFloor ring : floors.getRingsList()) {
+            if (!groups.add(ring.getGroup())) throw mangled("it names a group twice");
+        }
         if (floors.getEpoch() < 0) throw mangled("an epoch over 2^63");
         if (floors.getVectorsCount() > VECTORS_MAX) {
             throw mangled("it names more than " + VECTORS_MAX + " keyspaces");
         }
     }
 
-    private static RuntimeException mangled(String why) {
+    /** Why a token is refused. */
+    public static RuntimeException mangled(String why) {
         return Failures.invalid("the session token is damaged: " + why);
     }
 
     /** The floor that a read with these guarantees needs. An empty list means all guarantees. */
     public Floor demand(Collection<SessionGuarantee> guarantees) {
-        boolean all = guarantees.isEmpty();
+
         long revision = 0;
-        if (all || guarantees.contains(SessionGuarantee.READ_YOUR_WRITES)) {
+        if (asks(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
             revision = Math.max(revision, group.getWrite());
         }
-        if (all || guarantees.contains(SessionGuarantee.MONOTONIC_READS)) {
+        if (asks(guarantees, SessionGuarantee.MONOTONIC_READS)) {
             revision = Math.max(revision, group.getRead());
         }
         return new Floor(floors.getEpoch(), revision);
+    }
+
+    private static boolean asks(Collection<SessionGuarantee> guarantees, SessionGuarantee one) {
+        return guarantees.isEmpty() || guarantees.contains(one);
+    }
+
+    /**
+     * The floor in the ring of the call. Throws the call's status if the token has no room for it.
+     */
+    public RingFloor inRing() {
+        for (RingFloor ring : floors.getRingsList()) {
+            if (ring.getGroup() == asked.value()) return ring;
+        }
+        if (floors.getRingsCount() < VECTORS_MAX) return RingFloor.getDefaultInstance();
+        throw Failures.unsupported(
+                "a session spans at most "
+                        + VECTORS_MAX
+                        + " quorum keyspaces: begin another one; not done");
+    }
+
+    /** The session's token with another floor in the ring of the call. */
+    public ByteString withRing(long epoch, RingFloor.Builder floor) {
+        return sealed(
+                floors.toBuilder()
+                        .setEpoch(epoch)
+                        .clearRings()
+                        .addAllRings(otherRings())
+                        .addRings(floor.setGroup(asked.value()))
+                        .build());
+    }
+
+    private List<RingFloor> otherRings() {
+        return floors.getRingsList().stream()
+                .filter(ring -> ring.getGroup() != asked.value())
+                .toList();
+    }
+
+    /** Throws the call's status if a write would have to follow something in another ring. */
+    public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
+        for (RingFloor ring : otherRings()) {
+            refuseOrder(guarantees, ring.getReadCount(), ring.getWrittenCount());
+        }
+    }
+
+    /** Throws the call's status if a write would have to follow something in a consensus group. */
+    public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
+        for (GroupFloor other : floors.getGroupsList()) {
+            refuseOrder(guarantees, other.getRead(), other.getWrite());
+        }
+    }
+
+    private static void refuseOrder(
+            Collection<SessionGuarantee> guarantees, long read, long written) {
+        if ((written > 0 && asks(guarantees, SessionGuarantee.MONOTONIC_WRITES))
+                || (read > 0 && asks(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
+            throw Failures.unsupported(
+                    "nothing orders writes between a quorum keyspace and another keyspace: use a session for each, or ask only for read-your-writes and monotonic-reads; not done");
+        }
     }
 
     /** Whether the session has read and written nothing yet, so that it accepts any state. */

@@ -3,10 +3,14 @@ package io.quorate.adapter.grpc.call;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Version;
+import io.quorate.core.engine.GroupId;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.Replication;
 
-/** The wire form of keys with their versions. */
+/** The wire form of keyspaces, and of keys with their versions. */
 public final class WireKeys {
 
     private WireKeys() {}
@@ -28,5 +32,27 @@ public final class WireKeys {
                 .setModRevision(version.modRevision())
                 .setVersion(version.version())
                 .setLease(version.lease());
+    }
+
+    /** The wire form of a keyspace whose keys are in this group. */
+    public static io.quorate.v1.Keyspace.Builder keyspace(Keyspace keyspace, GroupId group) {
+        KeyspaceLimits limits = keyspace.limits();
+        return io.quorate.v1.Keyspace.newBuilder()
+                .setName(keyspace.name())
+                .setId(keyspace.id())
+                .setGroup(Headers.onWire(group))
+                .setCreatedRevision(keyspace.createdRevision())
+                .setReplication(
+                        switch (keyspace.replication()) {
+                            case CONSENSUS -> Replication.CONSENSUS;
+                            case QUORUM -> Replication.QUORUM;
+                        })
+                .setLimits(
+                        io.quorate.v1.KeyspaceLimits.newBuilder()
+                                .setKeysMax(limits.keysMax())
+                                .setBytesMax(limits.bytesMax())
+                                .setValueBytesMax(limits.valueBytesMax()))
+                .setKeys(keyspace.usage().keys())
+                .setBytes(keyspace.usage().bytes());
     }
 }

@@ -112,6 +112,9 @@ final class KvRequests {
             Command.Change change,
             RequestContext context,
             BiFunction<Outcome, Standing, T> response) {
+        if (context.hasQuorum()) {
+            throw Failures.invalid("R, W and contexts are only for quorum keyspaces");
+        }
         Command.Write asked = fenced(change, context);
         Requests.check(Limits.whyInvalid(asked));
         return new Write<>(numbered(asked, context), response, headers::ofChange);

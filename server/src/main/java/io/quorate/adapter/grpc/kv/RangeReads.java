@@ -4,15 +4,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.Asker;
-import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
-import io.quorate.core.command.Limits;
 import io.quorate.core.command.Selection;
 import io.quorate.core.state.KeyValueView;
 import io.quorate.core.state.RangeCursor;
 import io.quorate.replica.Failure;
-import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
@@ -41,12 +38,7 @@ public final class RangeReads {
         ReadLevel level = ReadLevel.of(request.getContext(), reads.headers());
         Bytes start = Requests.bytes(request.getStart());
         Bytes end = Requests.bytes(request.getEnd());
-        Requests.check(Limits.whyInvalidBound(start));
-        Requests.check(Limits.whyInvalidBound(end));
-        if (request.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
-        if (request.getContent() == RangeContent.UNRECOGNIZED) {
-            throw Failures.invalid("unknown range content " + request.getContentValue());
-        }
+        Requests.checkRange(request);
         Selection selection = RangeSelection.of(request, () -> !call.isCancelled());
         var pages = new RangePages(call, start, selection, request.getContent(), reads);
         var range = new Range(pages, end, selection, reads.asker(call));

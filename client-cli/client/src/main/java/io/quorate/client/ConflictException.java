@@ -1,0 +1,33 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+
+/**
+ * A get found several values of a key in a quorum keyspace. Merge them, and put the result with
+ * their context. {@link Kv#siblings} reads them without an exception.
+ */
+public final class ConflictException extends NotDoneException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient Siblings siblings;
+
+    ConflictException(Siblings siblings) {
+        super(
+                new Failure(
+                        Outcome.NOT_DONE,
+                        Reason.CONFLICT,
+                        "the key has " + siblings.values().size() + " values",
+                        LeaderHint.NONE));
+        this.siblings = siblings;
+        answeredWith(siblings.header());
+    }
+
+    /** The values and their context. They are not serialized. */
+    public Siblings siblings() {
+        return siblings;
+    }
+}

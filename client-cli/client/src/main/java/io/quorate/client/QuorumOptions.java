@@ -1,0 +1,25 @@
+package io.quorate.client;
+
+import java.util.OptionalInt;
+
+/**
+ * The options of calls to a quorum keyspace, for {@link RequestOptions#withQuorum}.
+ *
+ * @param r how many replicas answer a read, 1 to the copies; empty: as the keyspace says
+ * @param w how many replicas have a write on their disks before it is done; empty likewise
+ * @param isSloppy whether hints on members that are no replicas count toward W
+ * @param repairsInBackground whether a read of a majority answers before it has repaired the
+ *     replicas. A later read may then miss what it showed
+ */
+public record QuorumOptions(
+        OptionalInt r, OptionalInt w, boolean isSloppy, boolean repairsInBackground) {
+
+    /** The keyspace's own R and W. */
+    public static final QuorumOptions DEFAULT =
+            new QuorumOptions(OptionalInt.empty(), OptionalInt.empty(), false, false);
+
+    /** These R and W. */
+    public static QuorumOptions of(int r, int w) {
+        return new QuorumOptions(OptionalInt.of(r), OptionalInt.of(w), false, false);
+    }
+}

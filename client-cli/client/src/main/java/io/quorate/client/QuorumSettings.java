@@ -1,0 +1,40 @@
+package io.quorate.client;
+
+import java.util.OptionalInt;
+
+/**
+ * What the creator of a quorum keyspace chooses. It cannot be changed later.
+ *
+ * @param copies the number of replicas, 1 to 5; empty: 3, or all voting members if they are fewer
+ * @param r how many replicas answer a read that names no number; empty: a majority
+ * @param w how many replicas store a write that names no number; empty: a majority
+ */
+public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, Conflict conflict) {
+
+    /** Three copies, majorities, and siblings. */
+    public static final QuorumSettings DEFAULT =
+            new QuorumSettings(
+                    OptionalInt.empty(),
+                    OptionalInt.empty(),
+                    OptionalInt.empty(),
+                    Conflict.SIBLINGS);
+
+    /** What a read shows of writes that did not know of each other. */
+    public enum Conflict {
+        /** All their values. */
+        SIBLINGS,
+        /** The one with the latest time. The others are lost, although they were acknowledged. */
+        LAST_WRITER_WINS
+    }
+
+    /** These numbers, and siblings. */
+    public static QuorumSettings of(int copies, int r, int w) {
+        return new QuorumSettings(
+                OptionalInt.of(copies), OptionalInt.of(r), OptionalInt.of(w), Conflict.SIBLINGS);
+    }
+
+    /** The same with another rule for conflicts. */
+    public QuorumSettings with(Conflict rule) {
+        return new QuorumSettings(copies, r, w, rule);
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.ErrorDetail;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * A put, delete or get in a quorum keyspace. Each attempt tells the member how much time is left.
+ */
+final class RingCall<Q extends MessageLite, R, T extends Answer> extends UnaryCall<Q, R, T> {
+
+    private final Supplier<Q> requests;
+    private Optional<Header> receipt = Optional.empty();
+
+    RingCall(
+            Leg leg,
+            CallKind kind,
+            Verb<Q, R, T> verb,
+            Supplier<Q> requests,
+            Completion<? super T> completion) {
+        super(
+                leg.group(),
+                verb.method(),
+                requests.get(),
+                leg.machine(kind),
+                verb.reader(),
+                completion);
+        this.requests = requests;
+    }
+
+    @Override
+    Q request() {
+        return requests.get();
+    }
+
+    @Override
+    void closed(Status status, Metadata trailers) {
+        if (!status.isOk()) {
+            receipt =
+                    Refusals.detail(status, trailers)
+                            .filter(ErrorDetail::hasReceipt)
+                            .map(detail -> Wire.header(detail.getReceipt()));
+        }
+        super.closed(status, trailers);
+    }
+
+    @Override
+    void failed(KvException why) {
+        receipt.ifPresent(why::answeredWith);
+        super.failed(why);
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.verify.causal;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Which values of one key replace which. Each set of values is a set of bits. */
+final class Lineage {
+
+    private final List<Access> accesses;
+    private final Map<String, Integer> bits = new HashMap<>();
+    private final Map<String, Access> puts = new HashMap<>();
+    private final Map<String, BitSet> ancestors = new HashMap<>();
+
+    /**
+     * @param accesses all of the key, in the order in which they began
+     */
+    Lineage(List<Access> accesses) {
+        this.accesses = accesses;
+        for (Access access : accesses) {
+            if (access.kind() != Access.Kind.PUT) continue;
+            puts.put(access.value(), access);
+            ancestors.put(access.value(), replaced(access));
+        }
+    }
+
+    List<Access> accesses() {
+        return accesses;
+    }
+
+    /** The put that a read can have got a value from. */
+    Optional<Access> source(String value, Access read) {
+        return Optional.ofNullable(puts.get(value))
+                .filter(put -> put.begunNanos() <= read.endedNanos());
+    }
+
+    /** The values that an operation showed or stored. */
+    BitSet live(Access access) {
+        return switch (access.kind()) {
+            case GET -> setOf(access.seen());
+            case PUT -> setOf(List.of(access.value()));
+            case DELETE -> new BitSet();
+        };
+    }
+
+    /** The values that whoever knows of an operation knows to be gone. */
+    BitSet replaced(Access access) {
+        BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
+        for (String value : access.seen()) gone.or(ancestors.getOrDefault(value, gone));
+        return gone;
+    }
+
+    /** Tells of an earlier operation whether a read agrees with knowing it. */
+    Predicate<Access> knownTo(Access read) {
+        BitSet shown = live(read);
+        BitSet explained = replaced(read);
+        explained.or(shown);
+        for (Access other : accesses) {
+            boolean mayBeSeen = other.begunNanos() <= read.endedNanos();
+            if (other.kind() == Access.Kind.DELETE && mayBeSeen) explained.or(replaced(other));
+        }
+        return earlier ->
+                live(earlier).stream().allMatch(explained::get)
+                        && !replaced(earlier).intersects(shown);
+    }
+
+    private BitSet setOf(List<String> values) {
+        var set = new BitSet();
+        for (String value : values) set.set(bits.computeIfAbsent(value, _ -> bits.size()));
+        return set;
+    }
+}

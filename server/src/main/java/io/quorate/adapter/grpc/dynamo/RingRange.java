@@ -1,0 +1,114 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Reply;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+
+import java.util.List;
+
+/** Reads a range from a ring page by page, as fast as its caller takes the pages. On the loop. */
+final class RingRange {
+
+    /** The memory that is set aside for a page while the replicas send it. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private final RangeRequest request;
+    private final ServerCallStreamObserver<RangeResponse> call;
+    private final Replies replies;
+    private final AnswerRoom room;
+    private final long limit;
+    private Asked asked;
+    private Bytes from;
+    private long keys;
+    private boolean waitsForCaller;
+
+    RingRange(
+            RangeRequest request,
+            Asked asked,
+            ServerCallStreamObserver<RangeResponse> call,
+            Replies replies,
+            AnswerRoom room) {
+        this.request = request;
+        this.asked = asked;
+        this.call = call;
+        this.replies = replies;
+        this.room = room;
+        this.from = Requests.bytes(request.getStart());
+        this.limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
+    }
+
+    /** One pair for each value of a key. */
+    static List<KeyValue> values(Reply.Item item) {
+        return item.values().stream()
+                .map(sibling -> Payloads.toWire(sibling.value().orElseThrow()))
+                .map(value -> key(item).setValue(value).build())
+                .toList();
+    }
+
+    private static KeyValue.Builder key(Reply.Item item) {
+        return KeyValue.newBuilder().setKey(Payloads.toWire(item.key()));
+    }
+
+    void begin() {
+        call.setOnCancelHandler(() -> {}); // Without one, a page for a cancelled call throws.
+        call.setOnReadyHandler(
+                () -> {
+                    if (waitsForCaller) goOn();
+                });
+        goOn();
+    }
+
+    private void goOn() {
+        waitsForCaller = !call.isReady();
+        if (waitsForCaller || call.isCancelled()) return;
+        if (!room.hasRoom()) {
+            room.whenRoom(this::goOn);
+            return;
+        }
+        // A key beyond the limit shows that there are more.
+        int wanted = limit - keys < Integer.MAX_VALUE ? (int) (limit - keys + 1) : 0;
+        var page =
+                new Call.Range(
+                        from,
+                        Requests.bytes(request.getEnd()),
+                        wanted,
+                        asked.repair(),
+                        asked.terms());
+        room.gathered(PAGE_BYTES);
+        replies.ask(page, Reply.Found.class, call, () -> room.gathered(-PAGE_BYTES), this::show);
+    }
+
+    private void show(Reply.Found found) {
+        List<Reply.Item> shown = found.items().stream().limit(limit - keys).toList();
+        keys += shown.size();
+        boolean hasMore = shown.size() < found.items().size();
+        var page = page(shown).setHeader(replies.ofPage(asked, found));
+        if (hasMore || found.next().isEmpty()) {
+            Answers.send(call, page.setLast(true).setMore(hasMore).build());
+            return;
+        }
+        if (page.getKvsCount() > 0) call.onNext(page.build());
+        from = found.next().get();
+        asked = asked.continuing(found.session());
+        goOn();
+    }
+
+    private RangeResponse.Builder page(List<Reply.Item> items) {
+        var page = RangeResponse.newBuilder();
+        switch (request.getContent()) {
+            case RANGE_CONTENT_COUNT -> page.setCount(keys);
+            case RANGE_CONTENT_KEYS -> items.forEach(item -> page.addKvs(key(item)));
+            case RANGE_CONTENT_UNSPECIFIED, UNRECOGNIZED ->
+                    items.forEach(item -> page.addAllKvs(values(item)));
+        }
+        return page;
+    }
+}

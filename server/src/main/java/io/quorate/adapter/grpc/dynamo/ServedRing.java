@@ -1,0 +1,31 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import io.quorate.adapter.grpc.call.KeyspaceFailures;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.node.Mailboxes;
+
+import java.util.function.Supplier;
+
+/**
+ * The parts of one ring that its services use. Only the loop may use them.
+ *
+ * @param keyspace as it was created
+ * @param epoch that of the cluster
+ * @param ring as this node knows it now
+ */
+public record ServedRing(
+        GroupId id,
+        Keyspace keyspace,
+        long epoch,
+        Mailboxes mailboxes,
+        Supplier<Ring> ring,
+        Supplier<RingStatus> status) {
+
+    /** Throws the call's status if a request names another keyspace. */
+    void checkName(String name) {
+        if (!name.equals(keyspace.name())) throw KeyspaceFailures.noSuch(name);
+    }
+}

@@ -1,0 +1,116 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.Command;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
+import io.quorate.core.dynamo.Surroundings;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Outbox;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Stands between a node's rings and group 1. It tells each resident its ring and the voters, and
+ * carries the changes that residents ask for to the leader. They ask until a change has come.
+ */
+public final class Rings {
+
+    private static final class Told {
+        private final Outbox outbox;
+        private long edition = -1;
+        private List<NodeId> voters = List.of();
+
+        Told(Outbox outbox) {
+            this.outbox = outbox;
+        }
+    }
+
+    private final Mailboxes residents;
+    private final Supplier<Ward> first;
+    private final Supplier<Directory> directory;
+    private final Map<GroupId, Told> held = new TreeMap<>();
+
+    Rings(Mailboxes residents, Supplier<Ward> first, Supplier<Directory> directory) {
+        this.residents = residents;
+        this.first = first;
+        this.directory = directory;
+    }
+
+    /** Cares for a ring whose resident has just moved in. */
+    public void careFor(GroupId ring, Outbox outbox) {
+        held.put(ring, new Told(outbox));
+        look();
+    }
+
+    /** A ring has moved out. */
+    public void forget(GroupId ring) {
+        held.remove(ring).outbox.connect(Members.NONE);
+    }
+
+    void look() {
+        if (held.isEmpty()) return;
+        List<NodeId> voters = List.copyOf(first.get().engine.bearings().members().voters());
+        for (Home home : directory.get().homes()) {
+            Told told = held.get(home.group());
+            if (told != null) tell(home.group(), told, home.ring().orElseThrow(), voters);
+        }
+    }
+
+    private void tell(GroupId group, Told told, Ring ring, List<NodeId> voters) {
+        if (told.edition != ring.edition()) {
+            told.edition = ring.edition();
+            // A removed member keeps its links until it has handed its rows over.
+            told.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
+            residents.post(group, new Arrival.AroundRing(new Surroundings.RingIs(ring)));
+        }
+        if (!told.voters.equals(voters)) {
+            told.voters = voters;
+            residents.post(group, new Arrival.AroundRing(new Surroundings.MembersAre(voters)));
+        }
+    }
+
+    /** A resident of this node asks for a change. */
+    public void ask(GroupId ring, RingChange change) {
+        Bearings bearings = first.get().engine.bearings();
+        if (bearings.leads()) grant(ring, change);
+        else
+            bearings.leader()
+                    .ifPresent(
+                            leader ->
+                                    held.get(ring).outbox.send(ring, leader, new Petition(change)));
+    }
+
+    private void grant(GroupId ring, RingChange change) {
+        Ward ward = first.get();
+        var command = new Command.ChangeRing(ring, change);
+        Directory now = ward.state.directory();
+        Directory then = now.after(command, ward.state.members().orElse(Members.NONE));
+        if (ward.engine.bearings().leads() && then.edition() > now.edition()) ward.propose(command);
+    }
+
+    /** Mailboxes for the messages of peers, which keep petitions and pass all else on. */
+    public Mailboxes before(Mailboxes others) {
+        return new Mailboxes() {
+            @Override
+            public void post(GroupId group, Arrival arrival) {
+                if (arrival instanceof Arrival.FromPeer(NodeId _, Petition petition))
+                    grant(group, petition.change());
+                else others.post(group, arrival);
+            }
+
+            @Override
+            public void postAll(Arrival arrival) {
+                others.postAll(arrival);
+            }
+        };
+    }
+}

@@ -1,0 +1,305 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.cli.Kvctl;
+import io.quorate.cli.Streams;
+import io.quorate.client.Bytes;
+import io.quorate.client.ConflictException;
+import io.quorate.client.Consistency;
+import io.quorate.client.Fence;
+import io.quorate.client.KeyContext;
+import io.quorate.client.Keys;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Session;
+import io.quorate.client.Token;
+import io.quorate.client.Txn;
+import io.quorate.client.WatchQuery;
+import io.quorate.client.core.Floors;
+import io.quorate.client.core.Guarantee;
+import io.quorate.client.core.Reason;
+import io.quorate.core.command.ClusterVersion;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The Java client at one whole node. Each test has a quorum keyspace of its own. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class RingCallsTest {
+
+    private static final Bytes KEY = Bytes.utf8("k");
+    private static final Bytes A = Bytes.utf8("a");
+    private static final Bytes B = Bytes.utf8("b");
+    private static final RangeQuery ALL = RangeQuery.prefix(Bytes.EMPTY);
+    private static final List<Throwable> FATAL = new CopyOnWriteArrayList<>();
+
+    private static Node node;
+    private static String address;
+    private static KvClient client;
+
+    private final KvClient carts = create("carts", QuorumSettings.DEFAULT);
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws CannotStart {
+        var wish = Kvd.read(NodeFlags.of(directory), Map.of());
+        KvdConfig config = assertInstanceOf(Kvd.Wish.Run.class, wish).config();
+        node = Node.start(config, FATAL::add);
+        address = config.addresses().clientListen().toString();
+        client =
+                KvClient.builder()
+                        .endpoints(List.of(address))
+                        .options(RequestOptions.defaults().withTimeout(Duration.ofMinutes(1)))
+                        .build();
+        while (client.statusAsync(address).join().clusterVersion() < ClusterVersion.WITH_GROUPS) {}
+    }
+
+    @AfterEach
+    void delete() {
+        assertEquals(List.of(), FATAL);
+        client.keyspaces().delete("carts");
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    private static KvClient create(String name, QuorumSettings settings) {
+        client.keyspaces().createQuorum(name, KeyspaceLimits.NONE, settings);
+        return client.keyspace(name);
+    }
+
+    private static void assertRefused(Reason reason, Executable... calls) {
+        for (Executable call : calls) {
+            var why = assertThrows(NotDoneException.class, call);
+            assertEquals(reason, why.reason(), why::getMessage);
+        }
+    }
+
+    private KvClient at(Consistency level) {
+        return carts.with(carts.options().withConsistency(level));
+    }
+
+    @Test
+    void aContextReplacesExactlyWhatItsAnswerKnew() {
+        KeyContext first = carts.put(KEY, A).header().context();
+        carts.put(KEY, B);
+        var both = assertThrows(ConflictException.class, () -> carts.get(KEY)).siblings();
+        assertEquals(List.of(A, B), both.values());
+        carts.put(KEY, KEY, KeyContext.parse(first.toString()));
+        assertEquals(List.of(B, KEY), carts.siblings(KEY).values());
+        carts.delete(KEY, both.context());
+        assertEquals(KEY, at(Consistency.EVENTUAL).get(KEY).kv().orElseThrow().value());
+        assertTrue(carts.delete(KEY).deleted());
+        assertFalse(carts.delete(KEY).deleted());
+    }
+
+    @Test
+    void putsWithoutAContextPileUpToALimitUnlessTheLastWriterWins() {
+        KvClient latest =
+                create(
+                        "latest",
+                        QuorumSettings.DEFAULT.with(QuorumSettings.Conflict.LAST_WRITER_WINS));
+        for (int i = 0; i < 16; i++) {
+            carts.put(KEY, A);
+            latest.put(KEY, A);
+        }
+        assertRefused(Reason.SIBLINGS_FULL, () -> carts.put(KEY, B));
+        latest.put(KEY, B);
+        assertEquals(List.of(B), latest.siblings(KEY).values());
+    }
+
+    @Test
+    void aSessionReplacesWhatItHasSeenAndNothingElse() {
+        Session session = carts.session();
+        session.put(KEY, KEY);
+        carts.put(KEY, A);
+        session.put(KEY, B);
+        assertEquals(
+                List.of(A, B),
+                assertThrows(ConflictException.class, () -> session.get(KEY)).siblings().values());
+        session.put(KEY, KEY);
+        assertEquals(List.of(KEY), carts.siblings(KEY).values());
+        Floors.RingFloor floor = session.token().floors().rings().firstEntry().getValue();
+        assertFalse(floor.read().isEmpty() || floor.written().isEmpty());
+        assertTrue(session.token().toString().startsWith("q2."));
+        assertEquals(session.token(), Token.parse(session.token().toString()));
+    }
+
+    @Test
+    void aSessionIsToldThatNothingOrdersTwoKeyspaces() {
+        for (List<String> names :
+                List.of(List.of("carts", "default"), List.of("default", "carts"))) {
+            Session session = client.session().keyspace(names.getFirst());
+            session.put(KEY, A);
+            Session elsewhere = session.keyspace(names.getLast());
+            assertRefused(Reason.UNSUPPORTED, () -> elsewhere.put(KEY, B));
+            elsewhere.with(Set.of(Guarantee.READ_YOUR_WRITES)).put(KEY, B);
+        }
+    }
+
+    @Test
+    void impossibleFloorsAndASeventeenthRingAreRefused() {
+        var header = carts.get(KEY).header();
+        var rings = new TreeMap<Integer, Floors.RingFloor>();
+        Executable read =
+                () ->
+                        carts.session(
+                                        Token.of(
+                                                new Floors(
+                                                        header.clusterId(),
+                                                        0,
+                                                        new TreeMap<>(),
+                                                        new TreeMap<>(),
+                                                        rings)))
+                                .get(KEY);
+        var backwards = new Floors.RingFloor(List.of(5L, -1L), List.of());
+        for (int i = 1; i <= 16; i++) rings.put(header.group() + i, backwards);
+        assertRefused(Reason.UNSUPPORTED, read);
+        rings.put(header.group(), backwards);
+        assertRefused(Reason.INVALID, read);
+    }
+
+    @Test
+    void aRangeOfManyPagesCountsKeysAndShowsEachValue() {
+        Bytes large = Bytes.wrap(new byte[700_000]);
+        for (int i = 0; i < 7; i++) carts.put(Bytes.utf8("k" + i % 6), large);
+        assertEquals(7, carts.session().range(ALL).kvs().size());
+        assertEquals(6, carts.count(ALL).count());
+        for (int limit = 1; limit <= 7; limit++) {
+            var some = carts.range(ALL.keysOnly().limitedTo(limit));
+            assertEquals(Math.min(limit, 6), some.kvs().size());
+            assertEquals(limit < 6, some.more());
+        }
+        assertEquals(0, carts.count(RangeQuery.between(Bytes.utf8("k4"), KEY)).count());
+    }
+
+    @Test
+    void numbersOutOfRangeAreRefused() {
+        for (int bad : new int[] {0, -1, 2, Integer.MIN_VALUE, Integer.MAX_VALUE}) {
+            KvClient asking = carts.with(carts.options().withQuorum(QuorumOptions.of(bad, bad)));
+            assertRefused(
+                    Reason.INVALID,
+                    () -> create("bad", QuorumSettings.of(bad, 1, 1)),
+                    () -> create("bad", QuorumSettings.of(1, bad, 1)),
+                    () -> create("bad", QuorumSettings.of(1, 1, bad)),
+                    () -> asking.get(KEY),
+                    () -> asking.range(ALL),
+                    () -> asking.put(KEY, A),
+                    () -> asking.delete(KEY));
+        }
+    }
+
+    @Test
+    void aContextThatIsNotOfThisKeyChangesNothing() {
+        KeyContext old = carts.put(KEY, A).header().context();
+        delete();
+        create("carts", QuorumSettings.DEFAULT);
+        byte[] good = carts.put(KEY, A).header().context().sealed().toArray();
+        var bad =
+                new ArrayList<>(
+                        List.of(
+                                old.sealed(),
+                                carts.get(B).header().context().sealed(),
+                                Bytes.wrap(new byte[1 << 20])));
+        for (int i = 0; i < good.length; i++) {
+            byte[] changed = good.clone();
+            changed[i]++;
+            bad.add(Bytes.wrap(changed));
+            if (i > 0) bad.add(Bytes.wrap(Arrays.copyOf(good, i)));
+        }
+        for (Bytes each : bad)
+            assertRefused(Reason.INVALID, () -> carts.put(KEY, B, new KeyContext(each)));
+        assertRefused(Reason.INVALID, () -> client.put(KEY, B, old));
+        assertEquals(List.of(A), carts.siblings(KEY).values());
+    }
+
+    @Test
+    void whatNeedsOneOrderIsRefused() {
+        Duration hour = Duration.ofHours(1);
+        var limited =
+                new KeyspaceLimits(OptionalLong.of(1), OptionalLong.empty(), OptionalLong.empty());
+        assertRefused(
+                Reason.UNSUPPORTED,
+                () -> carts.txn(Txn.when().then(Txn.put(KEY, A))),
+                () -> carts.put(KEY, A, hour),
+                () -> carts.put(KEY, A, 7),
+                () -> carts.delete(Keys.prefix(KEY)),
+                () -> carts.leases().grant(hour),
+                () -> carts.exactlyOnce().put(KEY, A),
+                () -> carts.watch(WatchQuery.key(KEY)).next(),
+                () -> carts.with(carts.options().withFence(new Fence("", KEY, 1))).put(KEY, A),
+                () ->
+                        client.with(client.options().withFence(new Fence("carts", KEY, 1)))
+                                .put(KEY, A),
+                () -> at(Consistency.LINEARIZABLE).get(KEY),
+                () -> at(Consistency.bounded(hour)).get(KEY),
+                () -> at(Consistency.atRevision(1)).range(ALL),
+                () -> client.keyspaces().alter("carts", limited),
+                () -> client.keyspaces().createQuorum("limited", limited, QuorumSettings.DEFAULT));
+        try (var pipeline = carts.pipeline()) {
+            var why = assertThrows(CompletionException.class, pipeline.put(KEY, A)::join);
+            assertEquals(Reason.UNSUPPORTED, ((NotDoneException) why.getCause()).reason());
+        }
+        assertEquals(0, carts.count(ALL).count());
+    }
+
+    @Test
+    void kvctlSaysWhatToUseInstead() {
+        for (String line :
+                List.of(
+                        "export",
+                        "incr k",
+                        "lock k true",
+                        "elect k v",
+                        "compact 1",
+                        "get --consistency linearizable k",
+                        "watch --coalesce k")) {
+            var said = new StringWriter();
+            var streams =
+                    new Streams(
+                            InputStream.nullInputStream(),
+                            OutputStream.nullOutputStream(),
+                            new PrintWriter(said),
+                            false,
+                            false,
+                            false,
+                            Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s"));
+            assertEquals(
+                    1, Kvctl.run(("--keyspace carts " + line).split(" "), streams), line + said);
+            assertTrue(said.toString().contains("use a consensus keyspace"), line + said);
+        }
+    }
+}
