@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * A TCP proxy on loopback. It can hold bytes back, or forget idle connections as a NAT gateway
@@ -23,11 +25,15 @@ public final class Relay implements AutoCloseable {
     private static final Duration SILENCE_DEADLINE = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(10);
 
+    /** Enough for the headers of a call and its first message. */
+    private static final int OPENING_BYTES = 2 << 10;
+
     private final URI target;
     private final long memoryNanos;
     private final ServerSocket listener;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final Semaphore gate = new Semaphore(1);
+    private volatile Predicate<String> isBarred = _ -> false;
 
     /** A virtual thread that is interrupted closes the socket that it waits for. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -70,6 +76,11 @@ public final class Relay implements AutoCloseable {
         gate.acquireUninterruptibly();
     }
 
+    /** From now on ends each connection whose first bytes match, instead of carrying more. */
+    void bar(Predicate<String> openings) {
+        isBarred = openings;
+    }
+
     /** Delivers what it has held back, and goes on. */
     void release() {
         gate.release();
@@ -107,6 +118,7 @@ public final class Relay implements AutoCloseable {
         private final Socket caller;
         private final long openedAtNanos = System.nanoTime();
         private volatile long usedAtNanos = openedAtNanos;
+        private volatile String opening = "";
 
         Connection(Socket caller) {
             this.caller = caller;
@@ -133,6 +145,11 @@ public final class Relay implements AutoCloseable {
                 var in = from.getInputStream();
                 for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
                     if (!carries()) continue;
+                    if (from.equals(caller) && opening.length() < OPENING_BYTES) {
+                        String more = new String(bytes, 0, count, StandardCharsets.ISO_8859_1);
+                        opening = opening.concat(more);
+                    }
+                    if (isBarred.test(opening)) break;
                     usedAtNanos = System.nanoTime();
                     gate.acquire();
                     gate.release();

@@ -32,9 +32,12 @@ class ServedJsonIT {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final List<String> FILES = List.of("backup.qs", "all.jsonl");
 
-    /** Ids, digests, places in queues, whose zeros in front are not shown, and amounts. */
+    /**
+     * Contexts, ids, digests, places in queues, whose zeros in front are not shown, and amounts.
+     */
     private static final List<Pattern> VARYING =
             List.of(
+                    Pattern.compile("c1\\.[\\w-]+|n1\\.\\w+:\\d+"),
                     Pattern.compile("[0-9a-f]{16,}"),
                     Pattern.compile("(?<=\"utf8\":\"(?:jobs|scheduler)/)[0-9a-f]+"),
                     Pattern.compile("(?<=\"base64\":\")[^\"]+"),
