@@ -27,7 +27,8 @@ final class Running {
         err = Files.createTempFile("quorate-it", ".err");
         var builder = new ProcessBuilder(command);
         builder.redirectOutput(out.toFile()).redirectError(err.toFile());
-        builder.environment().putAll(environment);
+        builder.environment().put("KVD_ENGINE", Distribution.engine());
+builder.environment().putAll(environment);
         process = builder.start();
     }
 

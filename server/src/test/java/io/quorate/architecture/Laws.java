@@ -58,6 +58,7 @@ final class Laws {
         ".kv..",
         ".lock..",
         ".watch..",
+        ".dynamo..",
         ""
     };
 

@@ -32,8 +32,11 @@ final class Acceptor {
         // What was lost may have promised any round up to that of the hole, to anybody.
         long forgotten = recovered.hole().map(Hole::round).orElse(-1L);
         if (forgotten >= promised.round()) promised = new Ballot(forgotten, Optional.empty());
-        for (Entry value : recovered.tail())
-            open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
+        for (Entry value : recovered.tail()) {
+open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
+// A learned value whose mark a crash has lost is a vote, and none lies above the promise.
+if (value.index() > recovered.acceptances().learned() && value.term() > promised.round()) promised = new Ballot(value.term(), Optional.empty());
+}
     }
 
     /** A longer lease than before must be on the disk before the first is granted. */
