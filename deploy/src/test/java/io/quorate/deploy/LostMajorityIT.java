@@ -132,7 +132,7 @@ class LostMajorityIT {
         List<String> command = new ArrayList<>();
         command.add(Distribution.program("kvd").toString());
         command.addAll(flags);
-command.addAll(List.of("--engine", Distribution.engine()));
+        command.addAll(List.of("--engine", Distribution.engine()));
         // As patient as the others of these tests: many processes share the machine.
         command.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
         Path log = logs.resolve("recovered-" + flags.get(1) + ".log");

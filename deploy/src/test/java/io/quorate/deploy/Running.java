@@ -28,7 +28,7 @@ final class Running {
         var builder = new ProcessBuilder(command);
         builder.redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("KVD_ENGINE", Distribution.engine());
-builder.environment().putAll(environment);
+        builder.environment().putAll(environment);
         process = builder.start();
     }
 

@@ -140,7 +140,9 @@ public final class Node implements AutoCloseable {
                         identity(config, storage),
                         new GroupMailbox(loop, GroupId.FIRST, this::status),
                         storage.state()::clusterVersion,
-                        new DynamoCodec(new DigestCodec(new SnapshotCodec(PaxosParts.codec(RaftParts.codec())))),
+                        new DynamoCodec(
+                                new DigestCodec(
+                                        new SnapshotCodec(PaxosParts.codec(RaftParts.codec())))),
                         new MetPeers(storage.directory().knownPeers()),
                         belonging,
                         Measuring.peers(metrics),

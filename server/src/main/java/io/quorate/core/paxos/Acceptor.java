@@ -33,10 +33,13 @@ final class Acceptor {
         long forgotten = recovered.hole().map(Hole::round).orElse(-1L);
         if (forgotten >= promised.round()) promised = new Ballot(forgotten, Optional.empty());
         for (Entry value : recovered.tail()) {
-open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
-// A learned value whose mark a crash has lost is a vote, and none lies above the promise.
-if (value.index() > recovered.acceptances().learned() && value.term() > promised.round()) promised = new Ballot(value.term(), Optional.empty());
-}
+            open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
+            // A learned value whose mark a crash has lost is a vote, and none lies above the
+            // promise.
+            if (value.index() > recovered.acceptances().learned()
+                    && value.term() > promised.round())
+                promised = new Ballot(value.term(), Optional.empty());
+        }
     }
 
     /** A longer lease than before must be on the disk before the first is granted. */
