@@ -31,7 +31,7 @@ public record Page(SortedMap<Bytes, Row> rows, Optional<Bytes> next, Dots seen) 
 
     /** The keys that any of them has, as far as all of them reach. */
     static SortedSet<Bytes> keys(Collection<Page> pages) {
-        SortedSet<Bytes> keys = new TreeSet<>();
+        var keys = new TreeSet<Bytes>();
         for (Page page : pages) keys.addAll(page.rows.keySet());
         return end(pages).map(keys::headSet).orElse(keys);
     }
