@@ -2,6 +2,7 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
 
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,10 @@ final class Joining {
 
     boolean isWalking() {
         return walk.isPresent();
+    }
+
+    boolean hasWalkedAnOldHolder() {
+        return !site.ring().at(Ring.Stage.NEW).containsAll(walked);
     }
 
     /** Stops serving, because acknowledged writes may be gone. */

@@ -15,10 +15,12 @@ final class Moving {
 
     private final Site site;
     private final Comparing comparing;
+    private final Joining joining;
 
-    Moving(Site site, Comparing comparing) {
+    Moving(Site site, Comparing comparing, Joining joining) {
         this.site = site;
         this.comparing = comparing;
+        this.joining = joining;
     }
 
     void look() {
@@ -43,8 +45,7 @@ final class Moving {
     /** A newcomer that has nothing gives nobody up: the keyspace would come back empty. */
     private boolean isGivenUp(NodeId leaver) {
         boolean hasRows =
-                site.ring().stage(site.seat()) == Ring.Stage.FULL
-                        || !site.draft.shown().clock().seen().isEmpty();
+                site.ring().stage(site.seat()) == Ring.Stage.FULL || joining.hasWalkedAnOldHolder();
         return hasRows && comparing.silentBeats(leaver) >= SILENT_BEATS_MAX;
     }
 

@@ -61,7 +61,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         serving = new Serving(site, merging, scrubbing);
         closing = new Closing(site, merging, comparing, lives);
         pruning = new Pruning(site, merging, comparing);
-        moving = new Moving(site, comparing);
+        moving = new Moving(site, comparing, joining);
         hintKeeping = new HintKeeping(site);
         hintTaking = new HintTaking(site, merging, pulling);
         site.agenda.soon(site::stir);

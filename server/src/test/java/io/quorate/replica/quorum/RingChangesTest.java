@@ -1,0 +1,91 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.Message;
+import io.quorate.core.dynamo.Reply;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Replicas that leave and join. */
+class RingChangesTest extends RingScene {
+
+    @Test
+    void theOnlyCopyMovesHoweverLongItsHolderIsAway() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
+        put(a, 1, "milk");
+        putKeys(a, 1, "late");
+        Bytes late = Bytes.utf8("late");
+        cluster.cutOff(a);
+        cluster.replace(a);
+        time.pass(100);
+        deliver(a, b, new Message.Merge(0, late, a.rows().row(late).fill(Dots.NONE)));
+        settle();
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(b, 1));
+        assertAllComeTo("milk");
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+    }
+
+    @Test
+    void aNewcomerCountsOnlyWhenItHasMetEveryOldQuorum() {
+        cluster.cutOff(c);
+        put(a, 2, "milk");
+        a.crash();
+        cluster.cutOff(b);
+        cluster.replace(a);
+        settle();
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(c, 2));
+        assertInstanceOf(Reply.Unknown.class, tryPut(c, 2, "tea"));
+        assertAllComeTo("milk", "tea");
+    }
+
+    @Test
+    void aFormerReplicaFindsNoQuorum() {
+        cluster.cutOff(a);
+        cluster.replace(a);
+        await(() -> cluster.ring.hasFollowed(cluster.members));
+        cluster.loss = (_, to, message) -> to == c || message instanceof Message.NewRing;
+        assertInstanceOf(Reply.Unknown.class, tryPut(a, 2, "milk"));
+    }
+
+    @Test
+    void aGapStaysOpenWhileASilentReplicaMayHaveItsWrites() {
+        settle();
+        cluster.cutOff(c);
+        put(a, 2, "milk");
+        a.crash();
+        cluster.cutOff(b);
+        cluster.replace(a);
+        settle();
+        assertAllComeTo("milk");
+        assertTrue(c.clock().seen().covers(Dots.ofSeat(0)));
+    }
+
+    @Test
+    void readsAndWritesGoOnWithoutTheDirectory() {
+        cluster.hasDirectory = false;
+        cluster.replace(c);
+        c.crash();
+        put(a, 2, "milk");
+        settle();
+        assertEquals(List.of("milk"), get(b, 2));
+        cluster.hasDirectory = true;
+        assertAllComeTo("milk");
+    }
+
+    @Test
+    void aRestoredRingTakesNewSeatsAndKeepsItsRows() {
+        put(a, 3, "milk");
+        cluster.ring = cluster.ring.restored();
+        cluster.announce();
+        assertAllComeTo("milk");
+        assertEquals(3, done(tryPut(a, 3, "tea")).dot().seat());
+    }
+}

@@ -1,0 +1,136 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.journal.Backlog;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Disks that are wiped, old, torn, rotten, full or slow. */
+class RingDisksTest extends RingScene {
+
+    @Test
+    void aWipedDiskGivesNoDotAgain() {
+        put(a, 3, "milk");
+        cluster.cutOff(a);
+        a.wipe();
+        put(a, 1, "tea");
+        assertAllComeTo("milk", "tea");
+    }
+
+    /** riak_kv 679. */
+    @Test
+    void anOldCopyLosesAndRevivesNothingEvenIfItWritesAlone() {
+        put(a, 3, "deleted");
+        RingDisk copy = a.disk.copy();
+        delete(a, 3);
+        put(a, 3, "milk");
+        settle();
+        cluster.cutOff(a);
+        a.restartOn(copy);
+        settle();
+        put(a, 1, "tea");
+        assertAllComeTo("milk", "tea");
+        assertEquals(1, a.count(RingStatus.Count.LOSSES));
+    }
+
+    @Test
+    void aReplicaWithATornJournalAnswersNoReadUntilItHasMergedAllOthers() {
+        cluster.cutOff(c);
+        put(a, 2, "milk");
+        cluster.cutOff(a);
+        b.tearJournal(1);
+        settle();
+        b.restart();
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(c, 2));
+        assertFalse(b.disk.hasHole());
+        assertAllComeTo("milk");
+    }
+
+    @Test
+    void aRottenRowIsNotReadAsAbsentAndCostsNoOtherRow() {
+        put(a, 3, "milk");
+        cluster.cutOff(a);
+        putKeys(a, 1, "sole");
+        a.rot(CART);
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(a, 1));
+        assertAllComeTo("milk");
+        assertEquals(List.of("milk", "sole"), range(b, 1));
+    }
+
+    private static void vanish(RingNode at) {
+        StoreBatch batch = at.disk.store.batch();
+        batch.delete(Family.LATEST, Layout.place(CART));
+        at.disk.store.write(batch);
+    }
+
+    @Test
+    void aVanishedRowIsFoundBeforeAWalkSpreadsIt() {
+        put(a, 3, "milk");
+        vanish(a);
+        cluster.replace(c);
+        assertAllComeTo("milk");
+    }
+
+    @Test
+    void aVanishedRowIsFoundByTheRegularScrub() {
+        put(a, 3, "milk");
+        vanish(a);
+        time.pass(6 * 3_600_000);
+        assertAllComeTo("milk");
+    }
+
+    @Test
+    void aFullDiskServesReadsAndPassesWritesOn() {
+        put(a, 3, "milk");
+        a.fillDisk();
+        assertEquals(List.of(b.id, c.id), done(tryPut(a, 2, "tea")).replicas());
+        assertEquals(List.of("milk"), get(a, 1));
+        b.fillDisk();
+        c.fillDisk();
+        assertRefused(Reply.Reason.NO_SPACE, tryPut(a, 1, "eggs"));
+        cluster.nodes.forEach(RingNode::mend);
+        assertAllComeTo("milk", "tea");
+    }
+
+    @Test
+    void aStalledStoreBoundsWhatWaitsForIt() {
+        begin(3, TIGHT);
+        a.disk.store.stall(true);
+        assertInstanceOf(Reply.Unknown.class, tryPut(a, 1, "x".repeat(1 << 20)));
+        assertRefused(Reply.Reason.OVERLOADED, tryPut(a, 1, "milk"));
+    }
+
+    @Test
+    void aQuietRingReleasesEntriesThatKeepOldSegments() {
+        put(a, 3, "milk");
+        assertEquals(1, a.disk.entries(1, 1).size());
+        a.post(new Arrival.JournalBacklog(new Backlog(List.of(new Backlog.Mark(1, 1L << 30)))));
+        await(() -> a.disk.entries(1, 1).isEmpty());
+        a.crash();
+        assertEquals(List.of("milk"), stored(a));
+    }
+
+    @Test
+    void aStoppingMemberAnswersEveryCall() {
+        cluster.cutOff(a);
+        List<Reply> replies = new ArrayList<>();
+        a.call(write(2, CART, "milk", BLIND), replies::add);
+        a.call(new Call.Get(CART, Call.Repair.CONFIRMED, terms(2)), replies::add);
+        a.post(new Arrival.Stop());
+        time.pass(2);
+        assertInstanceOf(Reply.Unknown.class, replies.getFirst());
+        assertRefused(Reply.Reason.SHUTTING_DOWN, replies.getLast());
+    }
+}

@@ -1,0 +1,186 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.Row;
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Clock;
+import io.quorate.core.dynamo.Ledger;
+import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.dynamo.Rows;
+import io.quorate.core.dynamo.Surroundings;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Failure;
+import io.quorate.replica.RingAnswer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** One simulated machine, and what can befall it. */
+final class RingNode {
+
+    private static final long FIRST_WALL_MILLIS = 1_798_000_000_000L;
+
+    final NodeId id;
+    RingDisk disk = new RingDisk(new MemoryStore());
+    Ring roster;
+    long wallAheadMillis;
+    long turns;
+
+    /** How often it has lost data, or may have. */
+    int losses;
+
+    boolean isPaused;
+    boolean isJournalStalled;
+    boolean isFull;
+
+    private final RingCluster cluster;
+    private final List<RingAnswer> callers = new ArrayList<>();
+    private Optional<RingProcess> process = Optional.empty();
+
+    RingNode(RingCluster cluster, NodeId id) {
+        this.cluster = cluster;
+        this.id = id;
+        this.roster = cluster.ring;
+    }
+
+    long wallMillis() {
+        return FIRST_WALL_MILLIS + cluster.time.millis() + wallAheadMillis;
+    }
+
+    void start() {
+        if (process.isPresent()) return;
+        process = Optional.of(new RingProcess(cluster, this));
+        post(new Arrival.AroundRing(new Surroundings.MembersAre(List.copyOf(cluster.members))));
+        post(new Arrival.JournalRoom(!isFull));
+        for (RingNode each : cluster.nodes) each.post(new Arrival.Met(id, 1, 3));
+    }
+
+    void crash() {
+        process.ifPresent(RingProcess::kill);
+        process = Optional.empty();
+        disk.store.crash();
+        cluster.watcher.crashed(this);
+        var broken = new Reply.Unknown("the connection broke", Optional.empty());
+        List.copyOf(callers).forEach(caller -> caller.replied(broken));
+    }
+
+    void restart() {
+        crash();
+        start();
+    }
+
+    /** Starts again on a disk that has less. That takes an operator a minute. */
+    void restartOn(RingDisk other) {
+        crash();
+        disk = other;
+        losses++;
+        wallAheadMillis += 60_000;
+        start();
+    }
+
+    void wipe() {
+        restartOn(new RingDisk(new MemoryStore()));
+    }
+
+    void tearJournal(int entries) {
+        RingDisk torn = disk.copy();
+        torn.tear(entries);
+        restartOn(torn);
+    }
+
+    void rot(Bytes key) {
+        losses++;
+        disk.store.rot(Family.LATEST, Layout.place(key), Bytes.utf8("rotten"));
+    }
+
+    void fillDisk() {
+        isFull = true;
+        post(new Arrival.JournalRoom(false));
+    }
+
+    /** Ends everything that holds it up. */
+    void mend() {
+        isPaused = false;
+        isJournalStalled = false;
+        isFull = false;
+        disk.store.stall(false);
+        post(new Arrival.JournalRoom(true));
+        takeForDead();
+    }
+
+    void takeForDead(RingNode... others) {
+        SortedSet<NodeId> dead = new TreeSet<>();
+        for (RingNode other : others) dead.add(other.id);
+        post(new Arrival.Liveness(new TreeSet<>(), dead));
+    }
+
+    void post(Arrival arrival) {
+        process.ifPresent(alive -> alive.post(arrival));
+    }
+
+    void call(Call call, Consumer<Reply> then) {
+        var answer =
+                new RingAnswer() {
+                    @Override
+                    public void replied(Reply reply) {
+                        assertTrue(callers.remove(this), "a call is answered twice");
+                        cluster.time.trace(() -> id + " answers " + call + " with " + reply);
+                        then.accept(reply);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        replied(new Reply.Refused(Reply.Reason.SHUTTING_DOWN, failure.toString()));
+                    }
+                };
+        callers.add(answer);
+        if (process.isPresent()) post(new Arrival.RingCall(call, answer));
+        else answer.failed(new Failure.ShuttingDown());
+    }
+
+    int openCalls() {
+        return callers.size();
+    }
+
+    RingStatus status() {
+        return process.orElseThrow().resident.status();
+    }
+
+    long count(RingStatus.Count what) {
+        return status().counts().get(what);
+    }
+
+    RingStore rows() {
+        return new RingStore(disk.store, RingLimits.defaults());
+    }
+
+    Clock clock() {
+        return rows().ledger().orElseGet(() -> Ledger.first(roster, id)).clock();
+    }
+
+    /** The stored row of a key, unless it is rotten. */
+    Optional<Row> row(Bytes key) {
+        try {
+            return Optional.of(rows().row(key));
+        } catch (Rows.Rotten rotten) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return id.name();
+    }
+}

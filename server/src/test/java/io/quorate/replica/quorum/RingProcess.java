@@ -1,0 +1,153 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.dynamo.Letter;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.engine.Recovered;
+import io.quorate.replica.Arrival;
+import io.quorate.replica.Durability;
+import io.quorate.replica.Outbox;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/** The real resident from one start to its crash. It gets turns only for mail and when it asks. */
+final class RingProcess implements Durability, Outbox {
+
+    private static final int FETCHED_MAX = 20;
+
+    final QuorumResident resident;
+
+    private final RingCluster cluster;
+    private final Timeline time;
+    private final RingNode node;
+    private final long clockOffset;
+    private final Queue<Arrival> mailbox = new ArrayDeque<>();
+    private final Queue<Effect.Persist> unforced = new ArrayDeque<>();
+    private long wakeNanos = -1;
+    private boolean isAlive = true;
+
+    RingProcess(RingCluster cluster, RingNode node) {
+        this.cluster = cluster;
+        this.time = cluster.time;
+        this.node = node;
+        this.clockOffset = time.random.nextLong() / 2;
+        var ports =
+                new QuorumPorts(
+                        this,
+                        this,
+                        () -> within(20, this::flushStore),
+                        cluster::propose,
+                        node::wallMillis,
+                        note -> time.trace(() -> node + " " + note));
+        Recovered recovered = node.disk.recovered(time.random.nextInt(FETCHED_MAX));
+        resident =
+                new QuorumResident(
+                        node.id,
+                        new GroupId(2),
+                        node.roster,
+                        node.disk.store,
+                        recovered,
+                        ports,
+                        cluster.limits,
+                        time.random.nextLong());
+    }
+
+    void kill() {
+        isAlive = false;
+    }
+
+    private void within(long millis, Runnable work) {
+        time.within(
+                millis,
+                () -> {
+                    if (isAlive) work.run();
+                });
+    }
+
+    void post(Arrival arrival) {
+        if (mailbox.isEmpty()) within(1, this::turn);
+        mailbox.add(arrival);
+    }
+
+    private void turn() {
+        if (node.isPaused) {
+            within(50, this::turn);
+            return;
+        }
+        LogId before = RingStore.applied(node.disk.store);
+        resident.turn(time.nanos() + clockOffset, mailbox);
+        node.turns++;
+        if (!before.equals(RingStore.applied(node.disk.store))) cluster.watcher.applied(node);
+        long wanted = resident.wakeNanos() - clockOffset;
+        if (wanted == wakeNanos) return;
+        wakeNanos = wanted;
+        time.at(
+                wanted,
+                () -> {
+                    if (wanted == wakeNanos) post(new Arrival.Tick());
+                });
+    }
+
+    @Override
+    public void persist(GroupId group, Effect.Persist persist) {
+        if (unforced.isEmpty()) within(cluster.forceMillis, this::force);
+        unforced.add(persist);
+        entries(persist).forEach(entry -> cluster.watcher.drafted(node, entry));
+    }
+
+    private void force() {
+        if (node.isJournalStalled) {
+            within(50, this::force);
+            return;
+        }
+        long ticket = 0;
+        for (Effect.Persist persist : unforced) {
+            persist.records().forEach(node.disk::force);
+            entries(persist).forEach(entry -> cluster.watcher.forced(node, entry));
+            ticket = persist.ticket();
+        }
+        unforced.clear();
+        post(new Arrival.Persisted(ticket));
+    }
+
+    private static List<Entry> entries(Effect.Persist persist) {
+        List<Entry> entries = new ArrayList<>();
+        for (Durable record : persist.records()) {
+            if (record instanceof Durable.Written written) entries.addAll(written.entries());
+        }
+        return entries;
+    }
+
+    @Override
+    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+        List<Entry> entries =
+                node.disk.entries(fetch.from(), Math.min(fetch.to(), fetch.from() + FETCHED_MAX));
+        within(2, () -> post(new Arrival.Fetched(fetch.ticket(), entries)));
+    }
+
+    @Override
+    public void release(GroupId group, long index) {
+        node.disk.release(index);
+    }
+
+    private void flushStore() {
+        if (!node.isFull) node.disk.store.flush();
+        post(new Arrival.Flushed(RingStore.durable(node.disk.store)));
+    }
+
+    @Override
+    public void send(GroupId group, NodeId to, PeerMessage message) {
+        cluster.send(node, cluster.node(to), (Letter) message);
+    }
+
+    @Override
+    public void flush() {}
+}

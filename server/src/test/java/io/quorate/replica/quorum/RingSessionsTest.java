@@ -1,0 +1,100 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Message;
+import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.Session;
+import io.quorate.core.dynamo.Session.Guarantee;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.EnumSet;
+import java.util.List;
+
+/** The four guarantees with R = W = 1, where quorums promise nothing. */
+class RingSessionsTest extends RingScene {
+
+    private void beginSession(Guarantee guarantee) {
+        session = new Session(Dots.NONE, Dots.NONE, EnumSet.of(guarantee));
+    }
+
+    @Test
+    void aReadAsksFurtherReplicasForItsOwnWriteOrIsBehind() {
+        beginSession(Guarantee.READ_YOUR_WRITES);
+        cluster.cutOff(a);
+        put(a, 1, "milk");
+        assertRefused(Reply.Reason.BEHIND, tryGet(b, 1));
+        lose(Message.Pull.class);
+        assertEquals(List.of("milk"), get(b, 1));
+    }
+
+    @Test
+    void aDeletedKeyDoesNotReturnToItsSession() {
+        put(a, 3, "milk");
+        cluster.cutOff(a);
+        delete(a, 1);
+        beginSession(Guarantee.MONOTONIC_READS);
+        assertEquals(List.of(), get(a, 1));
+        assertRefused(Reply.Reason.BEHIND, tryGet(b, 1));
+    }
+
+    @Test
+    void aWriteWaitsUntilItsCoordinatorHasTheEarlierOnes() {
+        beginSession(Guarantee.MONOTONIC_WRITES);
+        cluster.cutOff(a);
+        putKeys(a, 1, "first");
+        assertRefused(Reply.Reason.BEHIND, tryPut(b, 1, "second"));
+        cluster.heal();
+        put(b, 1, "second");
+        assertEquals(List.of("second", "first"), range(b, 1));
+    }
+
+    @Test
+    void aFloorSupersedesNothing() {
+        put(a, 3, "unread");
+        beginSession(Guarantee.WRITES_FOLLOW_READS);
+        found(call(a, new Call.Get(Bytes.utf8("other"), Call.Repair.CONFIRMED, terms(1))));
+        put(b, 1, "tea");
+        assertAllComeTo("tea", "unread");
+    }
+
+    @Test
+    void aSessionLearnsThatItsWriteWasLost() {
+        beginSession(Guarantee.READ_YOUR_WRITES);
+        put(a, 3, "milk");
+        cluster.cutOff(a);
+        put(a, 1, "lost");
+        a.wipe();
+        assertAllComeTo("milk");
+        put(a, 3, "tea");
+        assertRefused(Reply.Reason.FUTURE_FLOOR, tryGet(b, 1));
+    }
+
+    @Test
+    void aFloorOfAnEarlierKeyspaceIsRefused() {
+        beginSession(Guarantee.READ_YOUR_WRITES);
+        put(a, 3, "milk");
+        settle();
+        begin(3, RingLimits.defaults());
+        put(a, 3, "tea");
+        assertRefused(Reply.Reason.BEHIND, tryGet(a, 1));
+        settle();
+        assertRefused(Reply.Reason.FUTURE_FLOOR, tryGet(a, 1));
+    }
+
+    @Test
+    void restartsDoNotMakeFloorsGrow() {
+        for (int life = 0; life < 4; life++) {
+            a.restart();
+            settle();
+            put(a, 1, "milk", context(a, 1));
+        }
+        assertEquals(1, session.written().runCount());
+        assertEquals(3, session.read().runCount());
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Condition;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.dynamo.Session;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/** One seed: clients under faults, then healing, equal rows, and rest. */
+final class RingSimulation {
+
+    private static final long FAULTY_MILLIS = 12_000;
+    private static final long CONVERGENCE_MILLIS = 10_000;
+    private static final long REST_MILLIS = 40_000;
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final int CLIENTS = 3;
+
+    private final Timeline time;
+    private final RingCluster cluster;
+    private final CausalOracle oracle;
+    private final Map<String, Long> tally;
+
+    private RingSimulation(long seed, Map<String, Long> tally) {
+        this.time = new Timeline(seed);
+        this.tally = tally;
+        int copies = time.any(List.of(1, 2, 3, 3, 3, 3, 4, 5));
+        int majority = RingSettings.majority(copies);
+        var conflict =
+                time.oneIn(4)
+                        ? RingSettings.Conflict.LAST_WRITER_WINS
+                        : RingSettings.Conflict.SIBLINGS;
+        cluster =
+                new RingCluster(
+                        time,
+                        copies + time.random.nextInt(3),
+                        new RingSettings(copies, majority, majority, conflict),
+                        limits());
+        cluster.forceMillis = time.any(List.of(1, 5, 40));
+        for (RingNode node : cluster.nodes)
+            node.wallAheadMillis = time.random.nextInt(-1, 2) * HOUR_MILLIS;
+        oracle = new CausalOracle(cluster);
+        cluster.watcher = oracle;
+    }
+
+    /** Each is sometimes so small that a run reaches it. */
+    private RingLimits limits() {
+        RingLimits usual = RingLimits.defaults();
+        return new RingLimits(
+                time.oneIn(2) ? 2 : usual.pageRows(),
+                time.oneIn(4) ? 400 : usual.pageBytes(),
+                time.oneIn(4) ? 4 : usual.gapsMax(),
+                time.oneIn(4) ? 60 : usual.changesBytesMax(),
+                time.oneIn(4) ? 500 : usual.hintBytesMax(),
+                time.oneIn(4) ? 1_500 : usual.unkeptBytesMax(),
+                time.oneIn(4) ? 8_000 : usual.heldBytesMax(),
+                time.oneIn(2) ? 3_000 : usual.flushBytes());
+    }
+
+    /**
+     * Runs a seed, and returns a hash of all that was sent.
+     *
+     * @param tally counts what happened
+     */
+    static long run(long seed, Map<String, Long> tally) {
+        try {
+            return new RingSimulation(seed, tally).run();
+        } catch (AssertionError | InvariantViolation | RuntimeException failed) {
+            throw new AssertionError(
+                    "seed " + seed + ": " + failed + "; " + RingCampaign.replay(seed), failed);
+        }
+    }
+
+    private long run() {
+        time.trace(() -> cluster.ring.settings() + " " + cluster.limits);
+        Consumer<String> count = what -> tally.merge(what, 1L, Long::sum);
+        for (int i = 0; i < CLIENTS; i++)
+            new RingClient(cluster, oracle, count, FAULTY_MILLIS).beginSession();
+        var faults = new RingFaults(cluster, oracle, count);
+        faults.goOn();
+        time.pass(FAULTY_MILLIS);
+        faults.heal();
+        if (oracle.hasRot) uncoverRot();
+        time.pass(CONVERGENCE_MILLIS);
+        CausalOracle.KEYS.forEach(this::requireConverged);
+        time.pass(REST_MILLIS);
+        CausalOracle.KEYS.forEach(this::requireConverged);
+        requireRest();
+        return cluster.hash;
+    }
+
+    /** A rotten row that nobody reads would wait hours for its scrub. */
+    private void uncoverRot() {
+        time.pass(CONVERGENCE_MILLIS);
+        var alone = new Call.Terms(OptionalInt.of(1), 0, Session.NONE);
+        for (RingNode replica : cluster.replicas()) {
+            for (Bytes key : CausalOracle.KEYS) {
+                replica.call(new Call.Get(key, Call.Repair.BACKGROUND, alone), _ -> {});
+            }
+        }
+    }
+
+    private void requireConverged(Bytes key) {
+        List<BitSet> values =
+                cluster.replicas().stream()
+                        .map(replica -> oracle.numbers(replica.rows().row(key).values()))
+                        .toList();
+        assertEquals(1, values.stream().distinct().count(), () -> "the rows differ: " + values);
+        for (TrueWrite write : oracle.of(key)) {
+            if (write.isForced && write.isSafe())
+                oracle.requireReflected(write, values.getFirst(), "in the end");
+        }
+    }
+
+    private void requireRest() {
+        assertTrue(cluster.ring.hasFollowed(cluster.members), cluster.ring::toString);
+        for (RingNode replica : cluster.replicas()) {
+            assertEquals(Condition.SERVING, replica.status().condition());
+            assertEquals(Dots.NONE, replica.clock().listed());
+            assertEquals(0, replica.status().changesBytes());
+            assertTrue(
+                    replica.clock().seen().runCount() <= cluster.ring.settings().copies() + 1,
+                    "gaps are left");
+            assertEquals(List.of(), replica.rows().remains(Bytes.EMPTY));
+        }
+        List<RingNode> members = cluster.members.stream().map(cluster::node).toList();
+        members.forEach(member -> member.turns = 0);
+        time.pass(REST_MILLIS);
+        for (RingNode member : members) {
+            assertTrue(member.turns <= 1, () -> member + " does not rest");
+            assertEquals(0, member.openCalls());
+            assertEquals(0, member.status().hintBytes());
+            assertFalse(member.disk.hasHole());
+            assertTrue(
+                    member.losses > 0 || member.count(RingStatus.Count.LOSSES) == 0,
+                    "a false alarm");
+            member.status()
+                    .counts()
+                    .forEach((what, count) -> tally.merge(what.name(), count, Long::sum));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A write as the oracle knows it: with its causal history as a plain set of numbers. */
+final class TrueWrite {
+
+    final int number;
+    final Bytes key;
+    final Optional<Bytes> value;
+
+    /** The writes of its key that it supersedes. */
+    final BitSet past = new BitSet();
+
+    /** The writes of any key that its session has ordered before it. */
+    final BitSet ordered = new BitSet();
+
+    /** Those that have forced it, each with the number of its losses before then. */
+    final Map<RingNode, Integer> keepers = new LinkedHashMap<>();
+
+    final Set<RingNode> shownBy = new LinkedHashSet<>();
+    Optional<Dot> dot = Optional.empty();
+    boolean isForced;
+    boolean isRefused;
+
+    /** Whether some replica has closed the gap in which it lies. */
+    boolean isClosed;
+
+    /** How many replicas a client was told to have it. */
+    int copies;
+
+    /** How many replicas have it, by a confirmed read. */
+    int shownCopies;
+
+    /** How many replicas know that it is superseded, by a confirmed read. */
+    int goneCopies;
+
+    TrueWrite(int number, Bytes key, Optional<Bytes> value) {
+        this.number = number;
+        this.key = key;
+        this.value = value;
+    }
+
+    boolean isIn(Dots dots) {
+        return isForced && dots.covers(dot.orElseThrow());
+    }
+
+    /** Whether a disk that has forced it is unharmed. */
+    boolean isSafe() {
+        return keepers.entrySet().stream()
+                .anyMatch(each -> each.getKey().losses == each.getValue());
+    }
+
+    @Override
+    public String toString() {
+        return (value.isPresent() ? "put " : "delete ")
+                + number
+                + " of "
+                + key
+                + " as "
+                + dot
+                + " over "
+                + past;
+    }
+}
