@@ -37,9 +37,10 @@ final class Settling {
     private static final long PROBE_TIMEOUT_NANOS = 2_000_000_000L;
 
     /** Together far more than the segments and tails of any run. */
-    private static final int FILLING_WRITES_MAX = 2_000;
+    private static final int FILLING_WRITES_MAX = 4_000;
 
-    private static final int FILLING_BYTES = 3_000;
+    /** The tightest leader of a run still takes a value of this size. */
+    private static final int FILLING_BYTES = 1_500;
 
     private final SimulatedGroup group;
     private final Cluster cluster;
