@@ -66,8 +66,8 @@ class QuorumIT {
     static void start() {
         network = new SplitCluster("quorum");
         cluster = network.cluster();
-        network.start();
         client = at(cluster.endpoints());
+        network.start();
         for (KvdProcess node : cluster.nodes()) {
             node.await(
                     PATIENCE,

@@ -29,7 +29,9 @@ final class SplitCluster implements AutoCloseable {
 
     /** Starts all nodes, and waits until each is ready. */
     void start() {
-        cluster.nodes().forEach(node -> node.start(members.toString()));
+        for (KvdProcess node : cluster.nodes()) {
+            node.start(members.toString(), "--advertise-peer", relays.get(node.id()).address());
+        }
         cluster.nodes().forEach(KvdProcess::awaitReady);
     }
 
