@@ -43,10 +43,16 @@ final class GroupServices implements GroupCalls {
         Arrivals arrivals = group.arrivals();
         AnswerRoom answers = node.memory().answers();
         var failures = new Failures(links.directory(), group.id());
-        var headers = new Headers(links.self(), group.id());
+        var headers =
+                new Headers(links.self(), group.id(), () -> node.holdings().directory().last());
         Supplier<Directory> routes =
                 group.id().isFirst() ? node.holdings()::directory : () -> Directory.EMPTY;
-        var names = new KeyspaceNames(arrivals::post, failures, group::keyspace, routes);
+        var names =
+                new KeyspaceNames(
+                        arrivals::post,
+                        failures,
+                        name -> group.keyspace(name, routes.get()),
+                        routes);
         var reads =
                 new ViewReads(
                         names, headers, failures, node.pool(), answers, node.memory().reads());

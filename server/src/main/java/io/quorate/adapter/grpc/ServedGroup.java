@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
@@ -22,7 +23,9 @@ public record ServedGroup(
         StorageFigures storage) {
 
     /** The keyspace with this name, if its keys are in this group. */
-    Optional<Keyspace> keyspace(String name) {
-        return state.keyspaces().named(name).filter(_ -> state.directory().named(name).isEmpty());
+    Optional<Keyspace> keyspace(String name, Directory newest) {
+        return state.keyspaces()
+                .named(name)
+                .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
     }
 }

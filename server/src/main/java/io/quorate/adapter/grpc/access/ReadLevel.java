@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.access;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.call.Token;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.ReadAnswer;
@@ -102,7 +103,8 @@ public sealed interface ReadLevel {
     }
 
     /** This node's state, once it includes what the session has seen. */
-    record Session(Token token, List<SessionGuarantee> guarantees, long waitNanosMax)
+    record Session(
+            Token token, List<SessionGuarantee> guarantees, long waitNanosMax, GroupId lastGroup)
             implements ReadLevel {
 
         private static Session of(RequestContext context, Headers headers) {
@@ -117,13 +119,16 @@ public sealed interface ReadLevel {
             return new Session(
                     headers.token(context),
                     guarantees,
-                    isLimited ? TimeUnit.MILLISECONDS.toNanos(waitMs) : Long.MAX_VALUE);
+                    isLimited ? TimeUnit.MILLISECONDS.toNanos(waitMs) : Long.MAX_VALUE,
+                    headers.lastGroup());
         }
 
         /** A new session has seen nothing yet, so it accepts any state. */
         @Override
         public Arrival.Request read(ReadAnswer answer) {
             if (token.isNew()) return EVENTUAL.read(answer);
+            // The name of the keyspace may belong to a group that this node has not heard of.
+            if (token.goesBeyond(lastGroup)) return LINEARIZABLE.read(answer);
             Floor floor = token.demand(guarantees);
             return new Arrival.ReadSession(floor, waitNanosMax, answer);
         }

@@ -15,6 +15,7 @@ import io.quorate.v1.SessionGuarantee;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Makes the headers of all answers. */
 public final class Headers {
@@ -24,13 +25,23 @@ public final class Headers {
     private final long clusterId;
     private final String node;
     private final GroupId group;
+    private final Supplier<GroupId> lastGroup;
 
     /** For group 1. */
     public Headers(Identity self) {
         this(self, GroupId.FIRST);
     }
 
+    /** For a group that knows no later one. */
     public Headers(Identity self, GroupId group) {
+        this(self, group, () -> group);
+    }
+
+    /**
+     * @param lastGroup the highest number in this node's directory
+     */
+    public Headers(Identity self, GroupId group, Supplier<GroupId> lastGroup) {
+        this.lastGroup = lastGroup;
         this.group = group;
         this.clusterId = self.clusterId();
         this.node = self.node().name();
@@ -44,6 +55,11 @@ public final class Headers {
     /** Reads a session's token for this group. Throws the call's status if it is invalid. */
     public Token token(RequestContext context) {
         return Token.read(context.getSessionToken(), clusterId, group);
+    }
+
+    /** The highest number of a group that this node has heard of. */
+    public GroupId lastGroup() {
+        return lastGroup.get();
     }
 
     /** The cluster's id in all headers. */

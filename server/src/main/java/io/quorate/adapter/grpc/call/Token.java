@@ -174,6 +174,11 @@ public final class Token {
         }
     }
 
+    /** Whether the session has used a group with a higher number. */
+    public boolean goesBeyond(GroupId last) {
+        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value());
+    }
+
     /** Whether the session has read and written nothing yet, so that it accepts any state. */
     public boolean isNew() {
         return floors.getGroupsCount() == 0 && floors.getEpoch() == 0;

@@ -136,4 +136,15 @@ final class ReadLevelTest {
         var status = assertThrows(StatusRuntimeException.class, () -> asked(context));
         assertEquals(Status.Code.INVALID_ARGUMENT, status.getStatus().getCode());
     }
+
+    @Test
+    void aSessionThatKnowsALaterGroupIsNotServedFromThePast() {
+        ByteString token =
+                Token.read(ByteString.EMPTY, CLUSTER, new GroupId(2)).afterWrite(new Floor(0, 5));
+        var context =
+                RequestContext.newBuilder()
+                        .setLevel(ConsistencyLevel.SESSION)
+                        .setSessionToken(token);
+        assertEquals(new Arrival.Read(Arrival.Level.LINEARIZABLE, NOBODY), asked(context));
+    }
 }
