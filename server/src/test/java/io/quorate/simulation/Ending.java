@@ -167,9 +167,10 @@ final class Ending {
         Members own = group.memberships().committedMembers();
         Members wanted = members();
         boolean mayWait = wanted.ids().stream().map(cluster::host).anyMatch(SimulatedHost::isGone);
+        if (wanted.isChanging()) return mayWait;
         return own.target().ids().equals(wanted.ids())
                 && own.nextVoters().equals(wanted.voters())
-                && (mayWait || !(own.isChanging() || wanted.isChanging()));
+                && (mayWait || !own.isChanging());
     }
 
     private void demandMembers(SimulatedGroup group) {
