@@ -98,11 +98,21 @@ final class Backup {
             }
             boolean mayBeLed = isUpToDate || !status(group).leader().isEmpty();
             OptionalLong acknowledged = mayBeLed ? acknowledged(keyspace) : OptionalLong.empty();
-            return Optional.of(HeldSnapshot.take(group, status(group), acknowledged));
+            MemberStatus asked = status(group);
+            if (acknowledged.isEmpty() && asked.appliedIndex() == 0) throw onlyInTheLog(keyspace);
+            return Optional.of(HeldSnapshot.take(group, asked, acknowledged));
         } catch (KvException failed) {
             if (hasEnded(failed)) return Optional.empty();
             throw failed;
         }
+    }
+
+    /** An empty state would pass for the keyspace, although the member's log may have all keys. */
+    private static IOException onlyInTheLog(String keyspace) {
+        return new IOException(
+                "without a majority, the member cannot apply the log of the keyspace '"
+                        + keyspace
+                        + "': bring a majority back, or use 'kvd --sole-survivor' first");
     }
 
     private static boolean hasEnded(KvException why) {

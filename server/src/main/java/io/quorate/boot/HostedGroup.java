@@ -144,7 +144,7 @@ final class HostedGroup implements Hosted {
         node.entrance().release(served.watches());
         node.steward().forget(id);
         node.loop().residents().moveOut(id);
-        shares.log().giveBack();
+        shares.giveBack();
         node.peers().forget(id);
         node.figures().forget(id);
     }

@@ -44,6 +44,7 @@ final class Compaction {
     private long appliedBytesSinceFlush;
     private boolean isFlushing;
     private long overdueIndex;
+    private long lastOfBacklog;
     private long durableApplied;
     private long releasedByEngine;
     private long releasedToJournal;
@@ -73,6 +74,7 @@ final class Compaction {
     /** Gives up the entries that the node's journal has left far behind. */
     void catchUp(Backlog backlog) {
         tail.overtaken(backlog, receivers.snapshotBytes());
+        lastOfBacklog = backlog.indexBehind(0);
         overdueIndex = backlog.indexBehind(limits.flushBytes());
         if (overdueIndex > durableApplied) flush();
         release();
@@ -99,7 +101,11 @@ final class Compaction {
     /** The disk has run out of room for the log, or has room again. */
     void room(boolean isThere) {
         hasRoom = isThere;
-        if (!isThere) release();
+        if (isThere) return;
+        // An engine keeps the last entry that all hold, which in an idle group keeps the whole
+        // tail.
+        if (releasedByEngine + 1 == lastOfBacklog) releasedByEngine++;
+        release();
     }
 
     /**

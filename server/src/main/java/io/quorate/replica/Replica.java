@@ -91,8 +91,7 @@ public final class Replica implements Resident {
         this.reads = new Reads(serving, ports.observer());
         this.applying = new Applying(state, limits);
         this.snapshots =
-                new Snapshotting(
-                        group, ports, limits, rates.snapshots(), engine, this.new Snapshotted());
+                new Snapshotting(group, ports, limits, rates, engine, this.new Snapshotted());
         this.compaction =
                 new Compaction(group, ports.durability(), ports.flusher(), limits, snapshots);
         var judged = new Judged(group, ports, writes, snapshots, state, this::conceal);

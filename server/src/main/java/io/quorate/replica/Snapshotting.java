@@ -2,12 +2,12 @@ package io.quorate.replica;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.PeerShares;
 import io.quorate.core.Timed;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Store;
-import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.CatchingUp;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.Receiving;
@@ -20,6 +20,8 @@ import io.quorate.replica.snapshot.SnapshotProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * A replica's part in snapshots. It passes arrivals on to the sending and the receiving side, and
@@ -57,6 +59,9 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     /** How often a transfer that is under way gets its share of the rate, and is checked. */
     private static final long PACE_NANOS = 5_000_000;
 
+    /** How often a group looks whether it is its turn to send. */
+    private static final long WAIT_NANOS = 100_000_000;
+
     private final GroupId group;
     private final ReplicaPorts ports;
     private final Engine engine;
@@ -64,6 +69,11 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     private final Sending sending;
     private final Receiving receiving;
     private final CatchingUp catchingUp;
+    private final PeerShares transfers;
+
+    /** The members that need a snapshot, and still get those of other groups. */
+    private final SortedSet<NodeId> waiting = new TreeSet<>();
+
     private long nowNanos;
     private long tickedNanos;
 
@@ -74,22 +84,31 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
             GroupId group,
             ReplicaPorts ports,
             Limits limits,
-            ByteRate rate,
+            Rates rates,
             Engine engine,
             Owner owner) {
         this.engine = engine;
         this.group = group;
         this.ports = ports;
         this.owner = owner;
-        this.sending = new Sending(ports.snapshots(), this, limits.snapshots(), rate);
+        this.sending = new Sending(ports.snapshots(), this, limits.snapshots(), rates.snapshots());
+        this.transfers = rates.transfers();
         this.receiving = new Receiving(ports.snapshots(), this, limits.snapshots());
         this.catchingUp = new CatchingUp(limits.snapshots().keepNanos());
     }
 
     /** A member needs a snapshot. */
     void begin(long now, NodeId to) {
-        if (owner.givenUpTo().isPresent()) sending.begin(now, to);
-        else sending.deny(to);
+        waiting.remove(to);
+        if (owner.givenUpTo().isEmpty()) sending.deny(to);
+        else if (takesTurn(to)) sending.begin(now, to);
+        else waiting.add(to);
+    }
+
+    private boolean takesTurn(NodeId to) {
+        if (transfers.to(to).room() == 0) return false;
+        transfers.to(to).hold(1);
+        return true;
     }
 
     /** Asks a member for a state that goes beyond this one. */
@@ -121,6 +140,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     public void tick(long now) {
         nowNanos = now;
         tickedNanos = now;
+        for (NodeId to : List.copyOf(waiting)) begin(now, to);
         sending.tick(now);
         receiving.tick(now);
         if (!catchingUp.isEmpty()) catchingUp.tick(now, engine.status());
@@ -128,6 +148,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
 
     @Override
     public void arm(Alarm alarm) {
+        if (!waiting.isEmpty()) alarm.at(tickedNanos + WAIT_NANOS);
         boolean isBusy = !sending.isIdle() || !receiving.isIdle() || !catchingUp.isEmpty();
         if (isBusy) alarm.at(tickedNanos + PACE_NANOS);
         else if (receiving.hasStaleLeftovers()) alarm.atOnce();
@@ -140,7 +161,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
             case SnapshotMessage.Needed(long behindIndex) -> {
                 OptionalLong index = owner.givenUpTo();
                 boolean isBehind = index.isPresent() && index.getAsLong() > behindIndex;
-                if (isBehind) sending.begin(nowNanos, from, behindIndex);
+                if (isBehind && takesTurn(from)) sending.begin(nowNanos, from, behindIndex);
             }
             case SnapshotMessage.Offer offer -> receiving.receive(nowNanos, from, offer);
             case SnapshotMessage.Chunk chunk -> receiving.receive(nowNanos, chunk);
@@ -190,6 +211,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
 
     @Override
     public void ended(NodeId to, Optional<LogId> base) {
+        transfers.to(to).hold(0);
         base.ifPresent(held -> catchingUp.begin(nowNanos, to, held.index()));
         owner.snapshotEnded(to, base);
     }

@@ -256,6 +256,7 @@ class RestorationTest {
         List<Home> homes = storage.roster().directory().homes();
         assertEquals(
                 List.of("orders"), homes.stream().map(home -> home.keyspace().name()).toList());
+        assertEquals(new GroupId(1_003), storage.roster().directory().last());
         assertEquals(storage.state().directory(), storage.roster().directory());
         try (StateShelf shelf = shelf("n1/groups/2")) {
             var orders = new KeyValueMachine(shelf.live(), 0);

@@ -123,6 +123,15 @@ class CompactionTest {
     }
 
     @Test
+    void aFullDiskTakesTheLastEntryOfAnIdleGroup() {
+        compaction.released(6);
+        compaction.catchUp(backlog(7, 64));
+        compaction.flushed(new LogId(1, 7));
+        compaction.room(false);
+        assertEquals(List.of(6L, 7L), releases.indexes);
+    }
+
+    @Test
     void aBacklogIsReleasedOnlyAsFarAsItIsDurablyApplied() {
         compaction.catchUp(backlog(7, 5_000));
         compaction.flushed(new LogId(1, 5));

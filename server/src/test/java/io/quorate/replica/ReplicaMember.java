@@ -55,6 +55,7 @@ final class ReplicaMember implements Durability, Observer {
 
     private final ArrayDeque<Arrival> mailbox = new ArrayDeque<>();
     private final List<Effect.Persist> persists = new ArrayList<>();
+    private Rates rates;
     private Journal journal;
     private KeyValueMachine state;
     private Replica replica;
@@ -99,13 +100,26 @@ final class ReplicaMember implements Durability, Observer {
             Recovered recovered =
                     journal.recovered(GroupId.FIRST, state.applied())
                             .withMembers(state.members().orElse(first));
+            rates = Rates.of(limits);
             var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches());
             replica =
-                    new Replica(id, GroupId.FIRST, engines.apply(recovered), state, ports, limits);
+                    new Replica(
+                            id,
+                            GroupId.FIRST,
+                            engines.apply(recovered),
+                            state,
+                            ports,
+                            limits,
+                            rates);
             isUp = true;
         } catch (IOException | JournalDamaged | JournalNewer e) {
             throw new AssertionError(id + " does not start", e);
         }
+    }
+
+    /** The shares of another group on this node. */
+    Rates neighbour() {
+        return rates.another();
     }
 
     /** Nobody watches here. */

@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.PeerShares;
 import io.quorate.core.Share;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
@@ -63,7 +64,7 @@ final class SimulatedHosting implements Steward.Host {
                 new LogMemory(
                         Share.of(bounds.unappliedBytesMax() + bounds.applyingBytesMax()),
                         Share.of(bounds.cacheBytesMax()),
-                        Share.of(bounds.inflightBytesMax()));
+                        PeerShares.of(bounds.inflightBytesMax()));
         return new Shares(
                 new LatestCache(swarm.cacheBytes()),
                 log,
@@ -151,7 +152,7 @@ final class SimulatedHosting implements Steward.Host {
         steward.forget(group);
         residents.moveOut(group);
         process.journal().forget(group);
-        held.remove(group).shares().log().giveBack();
+        held.remove(group).shares().giveBack();
         host.damage().mended(group);
         world.saw(Situation.GROUP_MOVED_OUT);
     }

@@ -27,6 +27,11 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
     /** The most homes. A node with its default memory and file descriptors can hold so many. */
     public static final int HOMES_MAX = 100;
 
+    /**
+     * A restored cluster skips so many numbers, which the old one may have given after the backup.
+     */
+    private static final int RESTORE_JUMP = 1_000;
+
     /** That of a cluster with group 1 alone. */
     public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of());
 
@@ -80,7 +85,10 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
 
     /** The directory of a restored cluster. */
     public Directory restored() {
-        return new Directory(edition + 1, last, homes.stream().map(Home::restored).toList());
+        var unused =
+                new GroupId(
+                        Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
+        return new Directory(edition + 1, unused, homes.stream().map(Home::restored).toList());
     }
 
     /** Equal directories have equal bytes. */

@@ -1,5 +1,6 @@
 package io.quorate.core.engine;
 
+import io.quorate.core.PeerShares;
 import io.quorate.core.Share;
 
 /**
@@ -7,13 +8,13 @@ import io.quorate.core.Share;
  *
  * @param unapplied entries that are not applied yet
  * @param cached applied entries that a member still lacks
- * @param inflight entries on their way to one member, because all groups use the same link
+ * @param inflight entries on their way to each member, because all groups use the same link
  */
-public record LogMemory(Share unapplied, Share cached, Share inflight) {
+public record LogMemory(Share unapplied, Share cached, PeerShares inflight) {
 
     /** For the default heap. One group with a stalled store leaves room for the others. */
     public static LogMemory defaults() {
-        return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), Share.of(8L << 20));
+        return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), PeerShares.of(8L << 20));
     }
 
     /** For another engine of the same node. */
@@ -25,6 +26,6 @@ public record LogMemory(Share unapplied, Share cached, Share inflight) {
     public void giveBack() {
         unapplied.hold(0);
         cached.hold(0);
-        inflight.hold(0);
+        inflight.giveBack();
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.core.raft;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.Share;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
@@ -68,7 +69,7 @@ final class Replication {
     void end() {
         followers.clear();
         farewells.clear();
-        state.memory.inflight().hold(0);
+        state.memory.inflight().giveBack();
     }
 
     /** The progress of a member. */
@@ -184,12 +185,11 @@ final class Replication {
 
     /** Sends each follower the entries that it lacks, as far as its window allows. */
     void turnEnds(long round, long heldByAll) {
-        long underwayBytes = 0;
+
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            underwayBytes = Math.max(underwayBytes, follower.underwayBytes());
+            link(follower).hold(follower.underwayBytes());
         }
-        state.memory.inflight().hold(underwayBytes);
         if (farewells.isEmpty()) return;
         for (Progress leaver : farewells.ongoing()) turnEnds(leaver, round, heldByAll);
     }
@@ -224,14 +224,14 @@ final class Replication {
         if (!isHeardFrom(follower)) return false;
         boolean isSent = false;
         while (follower.mayBeSentEntries() && follower.nextIndex() <= state.log.lastIndex()) {
-            if (follower.underwayBytes() > state.memory.inflight().room()) break;
+            if (follower.underwayBytes() > link(follower).room()) break;
             long next = follower.nextIndex();
             Optional<LogId> prev = knownPrev(follower);
             if (!state.log.holds(next) || prev.isEmpty()) {
                 fetch(follower, prev.isPresent() ? next : next - 1);
                 break;
             }
-            RaftLog.Slice slice = state.log.sliceWithin(next, appendBytesMax());
+            RaftLog.Slice slice = state.log.sliceWithin(next, appendBytesMax(follower));
             send(follower, prev.get(), slice.entries(), round, heldByAll);
             follower.sentEntries(state.nowNanos(), slice.to(), slice.bytes());
             isSent = true;
@@ -239,9 +239,12 @@ final class Replication {
         return isSent;
     }
 
-    private int appendBytesMax() {
-        return (int)
-                Math.min(state.config.bounds().appendBytesMax(), state.memory.inflight().room());
+    private Share link(Progress follower) {
+        return state.memory.inflight().to(follower.peer);
+    }
+
+    private int appendBytesMax(Progress follower) {
+        return (int) Math.min(state.config.bounds().appendBytesMax(), link(follower).room());
     }
 
     /** The entry before the next one, if its term is in memory or came with the last fetch. */
@@ -282,8 +285,8 @@ final class Replication {
         if (!follower.mayFetch(state.nowNanos())) return;
         long to = Math.max(from, state.log.firstIndex() - 1);
         long ticket = state.outbox.nextFetch();
-        follower.fetching(ticket, appendBytesMax());
-        state.outbox.add(new Effect.FetchEntries(ticket, from, to, appendBytesMax()));
+        follower.fetching(ticket, appendBytesMax(follower));
+        state.outbox.add(new Effect.FetchEntries(ticket, from, to, appendBytesMax(follower)));
     }
 
     /** Sends the entries that the journal has read for a follower. */

@@ -12,4 +12,10 @@ public record Shares(LatestCache cache, LogMemory log, WatchShares watches, Rate
     public Shares another() {
         return new Shares(cache, log.another(), watches.another(), rates.another());
     }
+
+    /** The group has had its last turn, which has ended its watches. */
+    public void giveBack() {
+        log.giveBack();
+        rates.transfers().giveBack();
+    }
 }

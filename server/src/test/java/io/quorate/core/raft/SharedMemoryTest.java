@@ -69,13 +69,15 @@ class SharedMemoryTest {
 
     @Test
     void onACrowdedLinkEntriesLeaveOneByOne() {
-        neighbour.inflight().hold(unused.inflight().room());
+        Function<LogMemory, Share> crowded = memory -> memory.inflight().to(Servers.n(2));
+        crowded.apply(neighbour).hold(crowded.apply(unused).room());
         n1.proposes(LARGE, LARGE, LARGE);
-        assertEquals(BYTES, used(LogMemory::inflight));
+        assertEquals(3 * BYTES, used(memory -> memory.inflight().to(Servers.n(3))));
+        assertEquals(BYTES, used(crowded));
         neighbour.giveBack();
         n1.ticks(1);
-        assertEquals(3 * BYTES, used(LogMemory::inflight));
+        assertEquals(3 * BYTES, used(crowded));
         n1.resigns();
-        assertEquals(0, used(LogMemory::inflight));
+        assertEquals(0, used(crowded));
     }
 }
