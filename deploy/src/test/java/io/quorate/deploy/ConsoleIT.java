@@ -62,6 +62,7 @@ class ConsoleIT {
             assertEquals(leader.id(), browser.evaluate(textOf("n-leader")));
             assertShowsHostileKeysAsText(browser);
             assertReadsTheKeyspaceThatIsChosen(browser);
+            assertShowsGroupsAndSiblings(browser);
             click(browser, "keyspaces", "default");
             look(browser, "user/");
             click(browser, "keys", "user/1002");
@@ -84,6 +85,8 @@ class ConsoleIT {
             other.awaitEnd();
             browser.await(text("state", "degraded"));
             browser.await(text("n-up", "2 of 3"));
+            browser.await("document.querySelectorAll('#members .liveness.dead').length === 1");
+            browser.await(textOf("rings") + ".includes('" + other.id() + " · dead')");
             browser.screenshot(pictures.resolve("console-one-down.png"));
 
             leader.pause();
@@ -122,8 +125,9 @@ class ConsoleIT {
                             "{\"plan\":\"" + plan + "\",\"seats\":" + user % 7 + "}");
                 }
             }
-            cluster.kvctl(0, "keyspace", "create", "orders", "--max-keys", "20");
-            cluster.kvctl(0, "keyspace", "create", "sessions");
+            cluster.kvctl(0, "keyspace", "create", "orders", "--max-keys", "20", "--group", "new");
+            cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
+            put(client.keyspace("carts"), "cart/7", "milk", "tea");
             KvClient orders = client.keyspace("orders");
             for (int order = 1001; order <= 1011; order++) put(orders, "order/" + order, "packed");
             put(orders, "order/1002", "shipped");
@@ -203,6 +207,17 @@ class ConsoleIT {
         browser.await("document.querySelectorAll('#history article').length === 2");
         assertEquals(
                 "shipped", browser.evaluate("document.querySelector('#history pre').textContent"));
+    }
+
+    private static void assertShowsGroupsAndSiblings(Chromium browser) {
+        browser.await(textOf("groups-sums") + ".startsWith('2 groups')");
+        browser.await("document.querySelectorAll('#groups .good').length === 2");
+        browser.await("document.querySelectorAll('#rings .good').length === 3");
+        browser.await("document.querySelector('#rings .siblings').textContent === '1'");
+        click(browser, "keyspaces", "carts");
+        browser.await(text("found", "1 key"));
+        click(browser, "keys", "cart/7");
+        browser.await(textOf("history") + ".includes('sibling 2 of 2')");
     }
 
     /** A page that is opened while nobody leads. */

@@ -41,6 +41,7 @@ class ConsoleWritesIT {
                 leavesAKeyBehindWithItsKeyspace(browser);
                 putsAnother(browser);
                 deletesIt(browser);
+                replacesAValueOfAQuorumKeyspace(cluster, browser);
                 knowsNothingOfAWriteWhoseAnswerIsLost(browser);
             }
             refusesOthers(leader);
@@ -53,6 +54,18 @@ class ConsoleWritesIT {
                 for (KvdProcess follower : followers) follower.resume();
             }
         }
+    }
+
+    private static void replacesAValueOfAQuorumKeyspace(LocalCluster cluster, Chromium browser) {
+        cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
+        cluster.kvctl(0, "put", "--keyspace", "carts", "--w", "3", "k", "milk");
+        browser.evaluate("document.getElementById('search').requestSubmit()");
+        browser.await(keyspace("carts") + " !== null");
+        browser.evaluate(keyspace("carts") + ".click()");
+        create(browser, "k", "tea");
+        browser.await(outcome("Done."));
+        assertEquals("tea", cluster.kvctl(0, "get", "--keyspace", "carts", "k").text().strip());
+        browser.evaluate(keyspace("default") + ".click()");
     }
 
     private static void makesAKey(Chromium browser) {

@@ -44,8 +44,13 @@ class ObserveIT {
     void thePageOfMetricsSaysWhatIsExportedAndNothingElse() {
         try (var cluster = LocalCluster.started("observe-page", 3)) {
             cluster.kvctl(0, "put", "k", "v");
+            cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
             happensForTheFirstTime(cluster);
             KvdProcess leader = cluster.awaitLeader();
+            leader.await(
+                    DEADLINE,
+                    "holds the quorum keyspace",
+                    () -> leader.page("/metrics").orElse("").contains("quorum_missing_writes{"));
             String scrape = leader.page("/metrics").orElseThrow();
             assertEquals(lines(MetricsTable.documented()), lines(MetricsTable.exported(scrape)));
             long series = scrape.lines().filter(line -> !line.startsWith("#")).count();

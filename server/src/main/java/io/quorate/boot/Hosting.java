@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -189,9 +190,9 @@ final class Hosting implements Steward.Host, Holdings {
         return new Census(groups, rings, liveness);
     }
 
-    /** The group that calls about a keyspace are for. */
-    GroupId groupOf(String keyspace) {
-        return wanted.directory().named(keyspace).map(Home::group).orElse(GroupId.FIRST);
+    /** Where a keyspace lives, unless that is group 1. */
+    Optional<Home> homeOf(String keyspace) {
+        return wanted.directory().named(keyspace);
     }
 
     /** The residents of one kind, ascending by group. */

@@ -188,7 +188,7 @@ public final class Node implements AutoCloseable {
                         consoleLoops,
                         config.cluster().id(),
                         () -> ownAddress(config.addresses().clientListen()),
-                        hosting::groupOf);
+                        hosting::homeOf);
         this.console = new ClusterConsole(config, ownClient, metrics, census, happenings);
 
         metrics.watch(status().engine().members().ids(), this::status, this::reading);

@@ -13,6 +13,9 @@ final class Peer {
     /** The link, until the member has answered a datagram, and after it has missed one. */
     Way way = Way.LINK;
 
+    /** How many of its turns have passed without a probe since the last one. */
+    int turnsSpared;
+
     Peer(NodeId id, long addedNanos) {
         this.id = id;
         this.addedNanos = addedNanos;

@@ -17,6 +17,9 @@ final class Probing {
 
     private static final int WITNESSES_MAX = 3;
 
+    /** After so many turns a member is probed in any case, to see whether datagrams still pass. */
+    private static final int TURNS_SPARED_MAX = 25;
+
     /**
      * A probe without an answer so far.
      *
@@ -53,7 +56,13 @@ final class Probing {
         Optional<Peer> next = circle.next();
         if (next.isEmpty()) return;
         if (needsProbe(next.get(), talkers)) probe(nowNanos, next.get());
-        else endNanos = OptionalLong.of(Alarm.nextBeat(nowNanos, pace.periodNanos()));
+        else spare(nowNanos, next.get());
+    }
+
+    /** The next turn comes on a beat, where the node wakes for its heartbeats anyway. */
+    private void spare(long nowNanos, Peer target) {
+        target.turnsSpared++;
+        endNanos = OptionalLong.of(Alarm.nextBeat(nowNanos, pace.periodNanos()));
     }
 
     /** While all is well, heartbeats are proof enough. That spares an idle node most probes. */
@@ -61,11 +70,13 @@ final class Probing {
         boolean isWell = target.verdict == Verdict.ALIVE && target.way == Way.DATAGRAM;
         return !isWell
                 || !talkers.contains(target.id)
+                || target.turnsSpared == TURNS_SPARED_MAX
                 || health.slowness() > 0
                 || judging.hasSuspects();
     }
 
     private void probe(long nowNanos, Peer target) {
+        target.turnsSpared = 0;
         open = Optional.of(new Open(voice.ping(target), target, target.news));
         halfwayNanos = OptionalLong.of(nowNanos + health.patienceNanos() / 2);
         endNanos = OptionalLong.of(nowNanos + health.patienceNanos());

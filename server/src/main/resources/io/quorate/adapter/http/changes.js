@@ -14,7 +14,7 @@ export const mayChange = () => isOn;
 // Says whether the change took effect. There are exactly three cases.
 function outcome(answer) {
   switch (answer.outcome) {
-    case "done": return ["good", `Done at revision ${whole(answer.revision)}.`];
+    case "done": return ["good", answer.revision ? `Done at revision ${whole(answer.revision)}.` : "Done."];
     case "not done": return ["bad", `Not done: ${answer.why}.`];
     default: return ["warn", `Outcome unknown: ${answer.why || "no answer"}. The change may have taken effect, or may still do so.`];
   }

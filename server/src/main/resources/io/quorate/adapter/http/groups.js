@@ -18,13 +18,14 @@ function groupRow(group, now, before) {
   return row;
 }
 
-// A sentence about the worst of the further groups if it takes no writes; otherwise undefined.
+// A sentence about the worst of the further groups if it does not serve; otherwise undefined.
 export function troubleOfGroups(now) {
-  const worst = now.groups.standingOut.find(one => one.keyspace && (one.health === "divided" || !one.leader));
-  if (!worst) return undefined;
-  return worst.health === "divided"
-    ? `The members hold different states of ${worst.keyspace}, so it takes no writes.`
-    : `This node knows no leader for ${worst.keyspace}. Its writes and latest reads wait for one.`;
+  const worst = now.groups.standingOut.find(one => one.keyspace && !TONES[one.health]);
+  return worst && {
+    "divided": `The members hold different states of ${worst.keyspace}, so it takes no writes.`,
+    "unsound": `This node's state of ${worst.keyspace} is wrong. It serves no reads of it until that is replaced.`,
+    "no leader": `This node knows no leader for ${worst.keyspace}. Its writes and latest reads wait for one.`,
+  }[worst.health];
 }
 
 export function showGroups(now, before) {

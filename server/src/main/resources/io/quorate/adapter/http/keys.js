@@ -92,7 +92,7 @@ export async function search() {
     const found = await ask("keys", {keyspace: chosen, prefix});
     if (number !== lastSearch) return;
     const count = found.more ? `The first ${whole(found.keys.length)} keys` : counted(found.keys.length, "key");
-    say(`${count} at revision ${whole(found.revision)}`);
+    say(found.revision ? `${count} at revision ${whole(found.revision)}` : count);
     byId("keys").replaceChildren(...found.keys.map(keyItem));
     isToSearchAgain = false;
   } catch (failure) {
@@ -114,7 +114,13 @@ function keyItem(found) {
   return item;
 }
 
-function version(of) {
+// A quorum keyspace has no revisions. Its values stand side by side.
+function place(of, index, all) {
+  if (of.modified) return `revision ${whole(of.modified)} · version ${whole(of.version)}`;
+  return all.length > 1 ? `sibling ${index + 1} of ${all.length}` : "value";
+}
+
+function version(of, index, all) {
   const article = element("article");
   const bytes = bytesOf(of.value);
   const isCut = bytes.length < of.bytes;
@@ -122,7 +128,7 @@ function version(of) {
   value.append(shown(bytes, isCut));
   if (of.bytes === 0) value.append(element("span", "quiet", "empty"));
   article.append(
-    element("p", "quiet", `revision ${whole(of.modified)} · version ${whole(of.version)} · ${size(of.bytes)}`),
+    element("p", "quiet", `${place(of, index, all)} · ${size(of.bytes)}`),
     value);
   if (isCut) article.append(element("p", "quiet", `only the first ${size(bytes.length)} are shown`));
   return article;

@@ -97,7 +97,7 @@ final class SimulatedSwimTest {
     }
 
     @Test
-    void heartbeatsSpareAllProbesAndADeathIsStillKnownWithinTwoSeconds() {
+    void heartbeatsSpareProbesAndADeathIsStillKnownWithinTwoSeconds() {
         var millis = new LongSummaryStatistics();
         forEachSeed(
                 5,
@@ -111,6 +111,15 @@ final class SimulatedSwimTest {
                 });
         System.out.printf(
                 "with heartbeats: %.0f ms, at most %d%n", millis.getAverage(), millis.getMax());
+    }
+
+    @Test
+    void heartbeatsDoNotHideForEverThatDatagramsHaveStoppedPassing() {
+        var cluster = new Gossipers(3, 1);
+        cluster.hasHeartbeats = true;
+        cluster.cut = NO_UDP;
+        cluster.run(11 * SECOND);
+        assertEquals(List.of(), cluster.status(0).byDatagram());
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.grpc.transport.Sockets;
-import io.quorate.core.engine.GroupId;
+import io.quorate.core.directory.Home;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,7 @@ public final class OwnClient implements AutoCloseable {
 
     private final EventLoopGroup loop;
     private final Supplier<String> self;
-    private final Function<String, GroupId> groupOf;
+    private final Function<String, Optional<Home>> homeOf;
     private final ClientInterceptor meantForItsCluster;
     private final Map<String, ManagedChannel> channels = new HashMap<>();
     private boolean isClosed;
@@ -54,16 +55,16 @@ public final class OwnClient implements AutoCloseable {
      * @param loop an event loop of its own, so that it takes no time from the replica
      * @param clusterId the cluster to ask, even if another one answers at a member's address
      * @param self this node's client address, once it has one
-     * @param groupOf the group of a keyspace
+     * @param homeOf where a keyspace lives, unless that is group 1
      */
     public OwnClient(
             EventLoopGroup loop,
             long clusterId,
             Supplier<String> self,
-            Function<String, GroupId> groupOf) {
+            Function<String, Optional<Home>> homeOf) {
         this.loop = loop;
         this.self = self;
-        this.groupOf = groupOf;
+        this.homeOf = homeOf;
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
         this.meantForItsCluster = MetadataUtils.newAttachHeadersInterceptor(headers);
@@ -141,10 +142,14 @@ public final class OwnClient implements AutoCloseable {
         return constant.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
+    boolean isQuorum(String keyspace) {
+        return homeOf.apply(keyspace).flatMap(Home::ring).isPresent();
+    }
+
     /** A channel whose calls are for the group of a keyspace. */
     Channel about(String keyspace, Channel member) {
         var headers = new Metadata();
-        GroupHeader.addTo(headers, groupOf.apply(keyspace).value());
+        homeOf.apply(keyspace).ifPresent(home -> GroupHeader.addTo(headers, home.group().value()));
         return ClientInterceptors.intercept(
                 member, MetadataUtils.newAttachHeadersInterceptor(headers));
     }

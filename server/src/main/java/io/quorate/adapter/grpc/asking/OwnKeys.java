@@ -8,6 +8,7 @@ import io.quorate.replica.Arrival;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
@@ -46,7 +47,8 @@ public final class OwnKeys {
     }
 
     /**
-     * A key, or an earlier version of it.
+     * A key, an earlier version of it, or a sibling. Quorum keyspaces have 0 for revisions and
+     * versions.
      *
      * @param value its first bytes; none if the request was for keys only
      * @param valueBytes the size of the whole value
@@ -164,12 +166,17 @@ public final class OwnKeys {
     }
 
     private static Found found(GetResponse response) {
-        List<Key> keys = response.hasKv() ? List.of(key(response.getKv())) : List.of();
+        List<Key> keys =
+                response.hasKv()
+                        ? List.of(key(response.getKv()))
+                        : response.getSiblingsList().stream()
+                                .map(value -> key(KeyValue.newBuilder().setValue(value).build()))
+                                .toList();
         var header = response.getHeader();
         return new Found(keys, false, header.getRevision(), header.getNode());
     }
 
-    private static Key key(io.quorate.v1.KeyValue kv) {
+    private static Key key(KeyValue kv) {
         ByteString value = kv.getValue();
         return new Key(
                 bytes(kv.getKey()),
@@ -185,7 +192,8 @@ public final class OwnKeys {
                 .setKeyspace(keyspace)
                 .setLevel(
                         switch (level) {
-                            case LINEARIZABLE -> ConsistencyLevel.LINEARIZABLE;
+                            // The default is the strongest level of every keyspace.
+                            case LINEARIZABLE -> ConsistencyLevel.CONSISTENCY_LEVEL_UNSPECIFIED;
                             case EVENTUAL -> ConsistencyLevel.EVENTUAL;
                         })
                 .build();
@@ -199,7 +207,7 @@ public final class OwnKeys {
         return ByteString.copyFrom(bytes.array(), bytes.arrayOffset(), bytes.size());
     }
 
-    /** Collects the pages of a range. */
+    /** Collects the pages of a range. A key with siblings comes several times, and counts once. */
     private static final class Pages implements StreamObserver<RangeResponse> {
 
         private final CompletableFuture<Found> answer = new CompletableFuture<>();
@@ -208,7 +216,7 @@ public final class OwnKeys {
 
         @Override
         public void onNext(RangeResponse page) {
-            page.getKvsList().forEach(kv -> keys.add(key(kv)));
+            page.getKvsList().stream().map(OwnKeys::key).distinct().forEach(keys::add);
             last = Optional.of(page);
         }
 

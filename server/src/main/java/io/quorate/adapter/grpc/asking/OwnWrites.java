@@ -8,9 +8,12 @@ import io.grpc.protobuf.StatusProto;
 import io.quorate.core.Bytes;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutRequest;
+import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RequestContext;
 import io.quorate.wire.Address;
 
@@ -55,18 +58,40 @@ public final class OwnWrites {
         record Unknown(String why) implements Outcome {}
     }
 
-    /** Stores a value under a key. The stage never fails. */
+    /** Stores a value under a key, in the place of all that it has. The stage never fails. */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
+        if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
+        var read = new OneAnswer<GetResponse, RequestContext>(seen -> replacing(keyspace, seen));
+        kv(keyspace, client.channel())
+                .get(
+                        GetRequest.newBuilder()
+                                .setContext(context(keyspace))
+                                .setKey(OwnKeys.string(key))
+                                .build(),
+                        read);
+        return read.stage()
+                .thenCompose(context -> put(context, key, value))
+                .exceptionally(unread -> new Outcome.NotDone(unread.getCause().getMessage()));
+    }
+
+    /** Without the context of a read, a put would add a sibling. */
+    private static RequestContext replacing(String keyspace, GetResponse seen) {
+        var options =
+                QuorumOptions.newBuilder().setContext(seen.getHeader().getQuorum().getContext());
+        return context(keyspace).toBuilder().setQuorum(options).build();
+    }
+
+    private CompletionStage<Outcome> put(RequestContext context, Bytes key, Bytes value) {
         var request =
                 PutRequest.newBuilder()
-                        .setContext(context(keyspace))
+                        .setContext(context)
                         .setKey(OwnKeys.string(key))
                         .setValue(OwnKeys.string(value))
                         .build();
         return send(
                 channel -> {
                     var answer = new OneAnswer<>(OwnWrites::putDone);
-                    kv(keyspace, channel).put(request, answer);
+                    kv(context.getKeyspace(), channel).put(request, answer);
                     return answer.stage();
                 });
     }
