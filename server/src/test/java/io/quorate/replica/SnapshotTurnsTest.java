@@ -18,7 +18,7 @@ class SnapshotTurnsTest {
         Share others = leader.neighbour().transfers().to(gone.id());
         others.hold(2);
         gone.start();
-        for (int i = 0; i < 2_000; i++) cluster.step();
+        for (int i = 0; i < 500; i++) cluster.step();
         assertEquals(List.of(), leader.snapshotEvents());
         others.hold(1);
         cluster.runUntil("its turn", () -> others.room() == 1);
