@@ -1,6 +1,7 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.rocks.RocksBudget;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.state.LatestCache;
 import io.quorate.replica.Limits;
@@ -19,7 +20,8 @@ import io.quorate.replica.watch.WatchShares;
  * @param shares each group takes {@link Shares#another}
  * @param backups the rate for clients that save snapshots
  */
-record Budgets(Limits limits, RocksBudget stores, Shares shares, ByteRate backups) {
+record Budgets(
+        Limits limits, RocksBudget stores, Shares shares, ByteRate backups, RingMemory rings) {
 
     static Budgets of(KvdConfig config) {
         KvdConfig.Storage storage = config.storage();
@@ -37,6 +39,10 @@ record Budgets(Limits limits, RocksBudget stores, Shares shares, ByteRate backup
                         WatchShares.of(WatchLimits.defaults()),
                         Rates.of(limits));
         return new Budgets(
-                limits, new RocksBudget(Storage.storeLimits(config)), shares, snapshots.newRate());
+                limits,
+                new RocksBudget(Storage.storeLimits(config)),
+                shares,
+                snapshots.newRate(),
+                RingMemory.defaults());
     }
 }

@@ -87,6 +87,7 @@ final class HostedRing implements Hosted {
                         recovered,
                         ports,
                         RingLimits.defaults(),
+                        node.budgets().rings().another(),
                         new SecureRandom().nextLong());
         this.served =
                 new ServedRing(

@@ -1,6 +1,7 @@
 package io.quorate.core.dynamo;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.Share;
 import io.quorate.core.causal.Row;
 
 import java.util.ArrayDeque;
@@ -32,6 +33,7 @@ final class Draft {
 
     private final Rows stored;
     private final RingLimits limits;
+    private final Share memory;
     private final Agenda agenda;
     private final Consumer<RingEffect> effects;
     private final SortedMap<Bytes, Unkept> rows = new TreeMap<>();
@@ -44,11 +46,13 @@ final class Draft {
             Ledger kept,
             Rows stored,
             RingLimits limits,
+            Share memory,
             Agenda agenda,
             Consumer<RingEffect> effects) {
         this.shown = kept;
         this.stored = stored;
         this.limits = limits;
+        this.memory = memory;
         this.agenda = agenda;
         this.effects = effects;
     }
@@ -115,10 +119,11 @@ final class Draft {
     private void weigh(long bytes) {
         batches.getLast().bytes += bytes;
         unkeptBytes += bytes;
+        memory.hold(unkeptBytes);
     }
 
     boolean isCongested() {
-        return unkeptBytes > limits.unkeptBytesMax();
+        return unkeptBytes > memory.room();
     }
 
     /** Sends the open edits to the journal. */
@@ -131,6 +136,7 @@ final class Draft {
         Batch batch = batches.remove();
         shown = batch.ledger;
         unkeptBytes -= batch.bytes;
+        memory.hold(unkeptBytes);
         for (Edit edit : batch.edits) {
             if (edit instanceof Edit.SetRow set)
                 rows.remove(set.key(), new Unkept(set.after(), batch));

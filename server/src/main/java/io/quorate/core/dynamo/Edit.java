@@ -9,7 +9,10 @@ import io.quorate.core.causal.Row;
 public sealed interface Edit {
 
     /** Replaces a stored row. {@link Row#NONE} stands for no row. */
-    record SetRow(Bytes key, Row before, Row after) implements Edit {}
+    record SetRow(Bytes key, Row after) implements Edit {}
+
+    /** The row of a key has no remains any more. */
+    record DropRemains(Bytes key) implements Edit {}
 
     /** Removes a row that cannot be read. */
     record DropRow(Bytes key) implements Edit {}

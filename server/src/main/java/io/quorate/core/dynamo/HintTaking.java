@@ -42,10 +42,12 @@ final class HintTaking {
     void take(NodeId keeper, List<Hint> hints) {
         if (!site.takesRows()) return;
         List<Hint.Id> taken = new ArrayList<>();
-        for (Hint hint : hints) {
-            if (merging.merge(hint.key(), hint.row(), Dots.NONE) != Merging.Result.TOO_LARGE)
-                taken.add(hint.id());
-        }
+        site.forAPage(
+                hints,
+                hint -> {
+                    if (merging.merge(hint.key(), hint.row(), Dots.NONE)
+                            != Merging.Result.TOO_LARGE) taken.add(hint.id());
+                });
         long pauseNanos = NANOS_PER_BYTE * hints.stream().mapToLong(Hint::bytes).sum();
         if (taken.isEmpty()) busy.cancel();
         else site.draft.onceKept(() -> busy.set(pauseNanos, () -> ask(keeper, taken)));

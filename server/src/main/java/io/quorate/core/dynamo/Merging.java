@@ -78,17 +78,13 @@ final class Merging {
         return seen.with(dots).runCount() <= runsMax ? dots : Dots.NONE;
     }
 
-    /**
-     * Drops the pruned deletes of a row, and the row itself if the clock says all that it says.
-     * Returns the row as it was.
-     */
-    Row sweep(Bytes key) {
+    /** Drops the pruned deletes of a row, and the row itself if the clock says all that it says. */
+    void sweep(Bytes key) {
         Row before = draft.row(key);
         Dots pruned = draft.clock().pruned();
         Row swept =
                 fill(key, before).keeping(each -> !each.isDelete() || !pruned.covers(each.dot()));
         set(key, before, swept, Dots.NONE);
-        return before;
     }
 
     private Result set(Bytes key, Row before, Row filled, Dots news) {
@@ -107,7 +103,8 @@ final class Merging {
             return Result.TOO_LARGE;
         }
         List<Edit> edits = new ArrayList<>();
-        edits.add(new Edit.SetRow(key, before, after));
+        edits.add(new Edit.SetRow(key, after));
+        if (before.hasRemains() && !after.hasRemains()) edits.add(new Edit.DropRemains(key));
         for (Dot dot : news.list()) edits.add(new Edit.ListChange(dot, key));
         Totals difference = Totals.of(key, after).minus(Totals.of(key, before));
         recount.changed(key, difference);

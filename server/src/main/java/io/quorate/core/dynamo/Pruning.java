@@ -51,10 +51,12 @@ final class Pruning {
             swept = Dots.NONE;
             return;
         }
-        var allowance = new Allowance(site.limits);
-        for (Bytes key : site.stored.remains(from)) {
-            sweepSoon(Span.after(key));
-            if (!allowance.takes(merging.sweep(key).bytes())) return;
-        }
+        if (site.draft.shown().totals().remains() == 0) return;
+        site.forAPage(
+                site.stored.remains(from),
+                key -> {
+                    sweepSoon(Span.after(key));
+                    merging.sweep(key);
+                });
     }
 }

@@ -70,7 +70,8 @@ final class Pulling {
         if (!site.takesRows()) return;
         SortedMap<Bytes, Dots> writes = new TreeMap<>();
         missing.changes().forEach((dot, key) -> writes.merge(key, Dots.of(dot), Dots::with));
-        writes.forEach((key, dots) -> merge(key, missing.page().filled(key), dots));
+        site.forAPage(
+                writes.keySet(), key -> merge(key, missing.page().filled(key), writes.get(key)));
         merging.setClock(site.draft.clock().closing(missing.closed()));
         if (writes.isEmpty() && missing.closed().isEmpty()) comparing.forget(from);
         patience.cancel();

@@ -36,13 +36,20 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
      * @param ledger that of the rows
      * @param seed differs from start to start, so that no answer to an earlier process is taken
      */
-    public QuorumMachine(NodeId self, Ledger ledger, Rows rows, RingLimits limits, long seed) {
+    public QuorumMachine(
+            NodeId self,
+            Ledger ledger,
+            Rows rows,
+            RingLimits limits,
+            RingMemory memory,
+            long seed) {
         site =
                 new Site(
                         self,
                         ledger,
                         rows,
                         limits,
+                        memory,
                         seed,
                         letter -> receive(self, letter),
                         this::beat);

@@ -26,6 +26,9 @@ final class Reading {
     private final Spreading spreading;
     private final Map<Long, Read> reads = new LinkedHashMap<>();
 
+    /** A moving average of the size of pages. A read reserves that much before it asks. */
+    private long usualPageBytes;
+
     Reading(Site site, Spreading spreading) {
         this.site = site;
         this.spreading = spreading;
@@ -40,6 +43,7 @@ final class Reading {
     }
 
     void fetched(NodeId from, Message.Fetched answer) {
+        usualPageBytes += (answer.page().bytes() - usualPageBytes) / 8;
         Read read = reads.get(answer.id());
         if (read != null) read.take(from, answer);
     }
@@ -61,6 +65,7 @@ final class Reading {
         private final Agenda.Timer deadline = site.agenda.timer();
         private Dots lost = Dots.NONE;
         private long heldBytes;
+        private long pauseNanos = Site.RESEND_NANOS;
         private boolean isBehind;
 
         Read(Span span, Call.Repair repair, Errand errand, Consumer<Repairing> then) {
@@ -76,8 +81,12 @@ final class Reading {
                     errand.nanosLeft(site.agenda),
                     () -> refuse(Refusals.tooFew(pages.size(), errand.quorum())));
             again.set(HEDGE_NANOS, this::askAgain);
-            if (site.holdsTooMuch()) refuse(Refusals.OVERLOADED);
-            else ask(errand.quorum());
+            if (site.holdsTooMuch()) {
+                refuse(Refusals.OVERLOADED);
+            } else {
+                hold(usualPageBytes * errand.quorum());
+                ask(errand.quorum());
+            }
         }
 
         /** Sees to it that so many replicas have been asked. */
@@ -98,7 +107,8 @@ final class Reading {
             asked.forEach(site.neighbours::doubt);
             asked.clear();
             if (!isBehind) asked.addAll(pages.keySet());
-            again.set(Site.RESEND_NANOS, this::askAgain);
+            again.set(pauseNanos, this::askAgain);
+            if (!isBehind) pauseNanos *= 2;
             ask(Integer.MAX_VALUE);
         }
 
@@ -112,14 +122,15 @@ final class Reading {
                 seen = seen.with(page.seen());
                 bytes += page.bytes();
             }
-            hold(bytes);
+            boolean hasGrown = bytes > heldBytes;
+            if (hasGrown) hold(bytes);
             boolean hasQuorum = pages.size() >= errand.quorum();
             if (fetch.demand().meets(lost)) {
                 refuse(Refusals.LOST);
             } else if (hasQuorum && seen.covers(fetch.demand())) {
                 end();
                 then.accept(new Repairing(site, spreading, repair, errand, pages, lost));
-            } else if (site.holdsTooMuch()) {
+            } else if (hasGrown && site.holdsTooMuch()) {
                 refuse(Refusals.OVERLOADED);
             } else if (hasQuorum && !isBehind) {
                 awaitDemand();

@@ -9,8 +9,6 @@ package io.quorate.core.dynamo;
  *     copies the clock
  * @param changesBytesMax the size at which the list of writes that a replica lacks is given up
  * @param hintBytesMax the size above which no more hints are kept
- * @param unkeptBytesMax how much may wait for the journal or the store before writes are refused
- * @param heldBytesMax how much open requests may hold in memory before more are refused
  * @param flushBytes how much is applied between two flushes, and so is replayed after a crash
  */
 public record RingLimits(
@@ -19,12 +17,9 @@ public record RingLimits(
         int gapsMax,
         long changesBytesMax,
         long hintBytesMax,
-        long unkeptBytesMax,
-        long heldBytesMax,
         long flushBytes) {
 
     public static RingLimits defaults() {
-        return new RingLimits(
-                256, 1 << 20, 512, 1L << 30, 256L << 20, 16L << 20, 32L << 20, 16L << 20);
+        return new RingLimits(256, 1 << 20, 512, 1L << 30, 256L << 20, 16L << 20);
     }
 }

@@ -52,6 +52,9 @@ public interface Rows {
     /** The first keys, from this one on, whose rows have {@linkplain Row#hasRemains remains}. */
     List<Bytes> remains(Bytes from);
 
+    /** The size of all rows read so far. Small requests can meet large rows. */
+    long bytesRead();
+
     Optional<Hint> hint(Hint.Id id);
 
     /** The first hints for a seat. */

@@ -20,8 +20,14 @@ final class Scrubbing {
 
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
-    /** How long the result of a scrub is good enough for a walk. */
-    private static final long FRESH_NANOS = 2_000_000_000L;
+    /**
+     * How long the result of a scrub is good enough for a walk. A walker that has turned to other
+     * peers meanwhile must find it fresh when it comes back.
+     */
+    private static final long FRESH_NANOS = 60_000_000_000L;
+
+    /** About 8 MiB a second, for a scrub that nobody waits for. */
+    private static final long NANOS_PER_BYTE = 120;
 
     /** Strays come in the order of keys, and so tear the clock into runs. */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
@@ -62,7 +68,12 @@ final class Scrubbing {
     void beat() {
         if (recount.isPresent() || site.is(Condition.OUTSIDE)) return;
         if (isDamaged() || hasOrphans()) begin();
-        else if (!next.isSet()) next.set(PERIOD_NANOS, this::begin);
+        else if (!next.isSet()) next.set(firstDelayNanos(), this::begin);
+    }
+
+    /** Ids begin at random, so the rings of a node do not all scrub at once. */
+    private long firstDelayNanos() {
+        return PERIOD_NANOS - site.nextId() % (PERIOD_NANOS / 2);
     }
 
     private boolean isDamaged() {
@@ -103,7 +114,10 @@ final class Scrubbing {
             Page page = draft.page(count.position(), Optional.empty());
             if (adopts) page.rows().forEach(this::adopt);
             count.add(page);
+            boolean isUrgent = adopts || isDamaged() || !waiting.isEmpty();
             if (page.next().isEmpty()) end(count);
+            else if (!isUrgent)
+                next.set(Site.PAUSE_NANOS + NANOS_PER_BYTE * page.bytes(), this::step);
         } catch (Rows.Rotten rotten) {
             damaged(rotten.getMessage());
             draft.change(

@@ -2,6 +2,7 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
+import io.quorate.core.Share;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Seal;
 
@@ -39,6 +40,7 @@ final class Site {
     private final Agenda.Timer nextBeat = agenda.timer();
     private final Consumer<Letter> toSelf;
     private final Runnable beat;
+    private final Share held;
     private long lastId;
     private long heldBytes;
     private long wallMillis;
@@ -49,18 +51,20 @@ final class Site {
             Ledger ledger,
             Rows stored,
             RingLimits limits,
+            RingMemory memory,
             long seed,
             Consumer<Letter> toSelf,
             Runnable beat) {
         this.self = self;
         this.limits = limits;
         this.stored = stored;
-        this.draft = new Draft(ledger, stored, limits, agenda, effects::add);
+        this.draft = new Draft(ledger, stored, limits, memory.unkept(), agenda, effects::add);
         this.neighbours = new Neighbours(self);
         this.seal = new Seal(ledger.ring());
         this.lastId = seed >>> 2;
         this.toSelf = toSelf;
         this.beat = beat;
+        this.held = memory.held();
     }
 
     Ring ring() {
@@ -126,10 +130,20 @@ final class Site {
     /** Counts memory that open requests take, or give back if the number is negative. */
     void hold(long bytes) {
         heldBytes += bytes;
+        held.hold(heldBytes);
     }
 
     boolean holdsTooMuch() {
-        return heldBytes > limits.heldBytesMax();
+        return heldBytes > held.room();
+    }
+
+    /** Works on the first of some items, until that has read a page's worth of stored rows. */
+    <T> void forAPage(Iterable<T> items, Consumer<T> work) {
+        long end = stored.bytesRead() + limits.pageBytes();
+        for (T item : items) {
+            if (stored.bytesRead() > end) return;
+            work.accept(item);
+        }
     }
 
     long nextId() {

@@ -12,23 +12,25 @@ import java.util.List;
  * @param keys the rows with a value
  * @param conflicts the rows with several
  * @param bytes of those keys and values
+ * @param remains the rows that a sweep has yet to clear
  * @param digest of the values' dots. Contexts and deletes do not count, because replicas drop them
  *     at different times
  */
-public record Totals(long keys, long conflicts, long bytes, long digest) {
+public record Totals(long keys, long conflicts, long bytes, long remains, long digest) {
 
-    static final Totals NONE = new Totals(0, 0, 0, 0);
+    static final Totals NONE = new Totals(0, 0, 0, 0, 0);
 
     static Totals of(Bytes key, Row row) {
         List<Sibling> values = row.values();
-        if (values.isEmpty()) return NONE;
+        int remains = row.hasRemains() ? 1 : 0;
+        if (values.isEmpty()) return new Totals(0, 0, 0, remains, 0);
         long bytes = key.size();
         long digest = 0;
         for (Sibling value : values) {
             bytes += value.value().orElseThrow().size();
             digest += mix(value.dot().number());
         }
-        return new Totals(1, values.size() > 1 ? 1 : 0, bytes, digest);
+        return new Totals(1, values.size() > 1 ? 1 : 0, bytes, remains, digest);
     }
 
     /** The finalizer of SplitMix64. */
@@ -43,10 +45,12 @@ public record Totals(long keys, long conflicts, long bytes, long digest) {
                 keys + more.keys,
                 conflicts + more.conflicts,
                 bytes + more.bytes,
+                remains + more.remains,
                 digest + more.digest);
     }
 
     Totals minus(Totals less) {
-        return plus(new Totals(-less.keys, -less.conflicts, -less.bytes, -less.digest));
+        return plus(
+                new Totals(-less.keys, -less.conflicts, -less.bytes, -less.remains, -less.digest));
     }
 }

@@ -38,7 +38,7 @@ final class LedgerCodec {
         }
         Totals totals = ledger.totals();
         to.fixedLong(totals.keys()).fixedLong(totals.conflicts());
-        to.fixedLong(totals.bytes()).fixedLong(totals.digest());
+        to.fixedLong(totals.bytes()).fixedLong(totals.remains()).fixedLong(totals.digest());
         Ledger.Burden burden = ledger.burden();
         to.varint(burden.changesBytes()).varint(burden.hints()).varint(burden.hintBytes());
     }
@@ -53,7 +53,12 @@ final class LedgerCodec {
                         RowCodec.dots(from),
                         RowCodec.dots(from),
                         RowCodec.dots(from)),
-                new Totals(from.fixedLong(), from.fixedLong(), from.fixedLong(), from.fixedLong()),
+                new Totals(
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong()),
                 new Ledger.Burden(from.varint(), from.varint(), from.varint()));
     }
 

@@ -13,6 +13,7 @@ import io.quorate.core.dynamo.Reply;
 import io.quorate.core.dynamo.RingEffect;
 import io.quorate.core.dynamo.RingInput;
 import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.engine.GroupId;
@@ -42,10 +43,12 @@ public final class QuorumResident implements Resident {
     private final Ring firstRing;
     private final QuorumPorts ports;
     private final RingLimits limits;
+    private final RingMemory memory;
     private final long seed;
     private final RingStore rows;
     private final Flushing flushing;
     private final RingLog log;
+    private final Inbox inbox;
     private final Map<Long, Arrival.RingCall> calls = new LinkedHashMap<>();
 
     /** What the machine must learn when it is made. */
@@ -69,14 +72,17 @@ public final class QuorumResident implements Resident {
             Recovered recovered,
             QuorumPorts ports,
             RingLimits limits,
+            RingMemory memory,
             long seed) {
         this.self = self;
         this.group = group;
         this.firstRing = ring;
         this.ports = ports;
         this.limits = limits;
+        this.memory = memory;
         this.seed = seed;
         this.rows = new RingStore(store, limits);
+        this.inbox = new Inbox(rows);
         this.flushing = new Flushing(group, ports, limits.flushBytes(), recovered.base());
         this.log = new RingLog(group, store, recovered, ports.durability(), flushing);
         early.add(new RingInput.Told(new Surroundings.RingIs(ring)));
@@ -103,8 +109,9 @@ public final class QuorumResident implements Resident {
         nowNanos = now;
         if (machine.isEmpty()) recover();
         step(new RingInput.TurnBegins(ports.wallMillis().getAsLong()));
-        for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) take(next);
+        for (int left = arrivals.size(); left > 0; left--) take(arrivals.remove());
         if (isStopping) return;
+        inbox.work(this::step);
         log.apply(() -> step(new RingInput.Kept()));
         step(new RingInput.TurnEnds());
         flushing.tick(now);
@@ -114,7 +121,7 @@ public final class QuorumResident implements Resident {
     private void recover() {
         log.apply(() -> {});
         if (!log.hasRecovered()) return;
-        machine = Optional.of(new QuorumMachine(self, ledger(), rows, limits, seed));
+        machine = Optional.of(new QuorumMachine(self, ledger(), rows, limits, memory, seed));
         early.forEach(this::step);
         early.clear();
     }
@@ -124,7 +131,7 @@ public final class QuorumResident implements Resident {
             case Arrival.RingCall call -> call(call);
             case Arrival.Request ofAGroup -> ofAGroup.refuse(new Failure.NoState());
             case Arrival.FromPeer(NodeId from, Letter letter) ->
-                    step(new RingInput.Received(from, letter));
+                    inbox.add(new RingInput.Received(from, letter));
             case Arrival.AroundRing(Surroundings news) -> tell(new RingInput.Told(news));
             case Arrival.Liveness liveness -> {
                 tell(new RingInput.Told(new Surroundings.DownAre(List.copyOf(liveness.dead()))));
@@ -158,7 +165,7 @@ public final class QuorumResident implements Resident {
             call.refuse(new Failure.NoState());
         } else {
             calls.put(++lastTicket, call);
-            step(new RingInput.Called(lastTicket, call.call()));
+            inbox.add(new RingInput.Called(lastTicket, call.call()));
         }
     }
 
@@ -185,6 +192,7 @@ public final class QuorumResident implements Resident {
 
     private void stop() {
         isStopping = true;
+        memory.giveBack();
         String why = "this member is stopping";
         for (Arrival.RingCall open : calls.values()) {
             Reply reply =
@@ -202,6 +210,7 @@ public final class QuorumResident implements Resident {
         if (isStopping) return alarm.nanos();
         if (machine.isPresent()) machine.get().arm(alarm);
         else if (log.hasRecovered()) alarm.atOnce();
+        inbox.arm(alarm);
         log.arm(alarm);
         flushing.arm(alarm);
         return alarm.nanos();

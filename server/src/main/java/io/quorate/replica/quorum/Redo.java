@@ -50,13 +50,13 @@ final class Redo {
 
     private void add(Edit edit) {
         switch (edit) {
-            case Edit.SetRow(Bytes key, Row before, Row after) -> {
+            case Edit.SetRow(Bytes key, Row after) -> {
                 Bytes place = Layout.place(key);
                 if (after.equals(Row.NONE)) delete(Family.LATEST, place);
                 else put(Family.LATEST, place, value -> RowCodec.write(value, after));
                 if (after.hasRemains()) put(Family.META, place, _ -> {});
-                else if (before.hasRemains()) delete(Family.META, place);
             }
+            case Edit.DropRemains(Bytes key) -> delete(Family.META, Layout.place(key));
             case Edit.DropRow(Bytes key) -> {
                 delete(Family.LATEST, Layout.place(key));
                 delete(Family.META, Layout.place(key));

@@ -36,6 +36,7 @@ public final class RingStore implements Rows {
 
     private final Store store;
     private final RingLimits limits;
+    private long bytesRead;
 
     RingStore(Store store, RingLimits limits) {
         this.store = store;
@@ -73,7 +74,13 @@ public final class RingStore implements Rows {
         return store.get(Family.LATEST, place).map(stored -> rowAt(place, stored)).orElse(Row.NONE);
     }
 
-    private static Row rowAt(Bytes place, Bytes stored) {
+    @Override
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    private Row rowAt(Bytes place, Bytes stored) {
+        bytesRead += place.size() + stored.size();
         return Layout.checked(place, stored)
                 .map(value -> RowCodec.row(new RowReader(value, "a row of a ring")))
                 .orElseThrow(() -> new Rotten(Layout.keyAt(place)));

@@ -9,6 +9,7 @@ import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingLimits;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,14 @@ class RingChangesTest extends RingScene {
         assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(c, 2));
         assertInstanceOf(Reply.Unknown.class, tryPut(c, 2, "tea"));
         assertAllComeTo("milk", "tea");
+    }
+
+    @Test
+    void aJoinOutlastsScrubsThatTakeLongerThanItsPatience() {
+        begin(3, new RingLimits(1, 1 << 20, 512, 1 << 20, 0, 1 << 20));
+        for (int key = 0; key < 500; key++) putKeys(a, 3, "key " + key);
+        c.tearJournal(1);
+        assertAllComeTo();
     }
 
     @Test

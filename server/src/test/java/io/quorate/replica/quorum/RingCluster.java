@@ -10,12 +10,14 @@ import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Letter;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.store.RowWriter;
 import io.quorate.replica.Arrival;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Simulated nodes with one ring, the network between them, and the directory. */
 final class RingCluster {
@@ -33,6 +35,7 @@ final class RingCluster {
     final List<NodeId> members = new ArrayList<>();
     Ring ring;
     RingWatcher watcher = new RingWatcher() {};
+    Supplier<RingMemory> memory = RingMemory::defaults;
     Loss loss = Loss.NONE;
     int networkMillis = 1;
     int forceMillis = 1;

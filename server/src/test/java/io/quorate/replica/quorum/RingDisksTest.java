@@ -3,9 +3,12 @@ package io.quorate.replica.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Share;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.StoreBatch;
@@ -106,10 +109,16 @@ class RingDisksTest extends RingScene {
 
     @Test
     void aStalledStoreBoundsWhatWaitsForIt() {
-        begin(3, TIGHT);
+        var shared = new RingMemory(Share.of(1 << 20), Share.of(1 << 20));
+        cluster.memory = shared::another;
+        a.restart();
+        time.pass(10);
         a.disk.store.stall(true);
         assertInstanceOf(Reply.Unknown.class, tryPut(a, 1, "x".repeat(1 << 20)));
         assertRefused(Reply.Reason.OVERLOADED, tryPut(a, 1, "milk"));
+        assertTrue(shared.unkept().room() < 1 << 20);
+        a.post(new Arrival.Stop());
+        await(() -> shared.unkept().room() == 1 << 20);
     }
 
     @Test

@@ -57,6 +57,7 @@ final class RingProcess implements Durability, Outbox {
                         recovered,
                         ports,
                         cluster.limits,
+                        cluster.memory.get(),
                         time.random.nextLong());
     }
 

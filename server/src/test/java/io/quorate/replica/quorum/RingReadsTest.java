@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.RingStatus;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Gets, ranges and read repair. */
@@ -83,6 +84,17 @@ class RingReadsTest extends RingScene {
         long begun = time.millis();
         for (int i = 0; i < 5; i++) assertEquals(List.of("milk"), get(a, 2));
         assertTrue(time.millis() - begun < 50);
+    }
+
+    @Test
+    void aBurstOfLargeReadsTakesSeveralTurns() {
+        put(a, 3, "x".repeat(1 << 20));
+        List<Reply> replies = new ArrayList<>();
+        for (int i = 0; i < 10; i++)
+            a.call(new Call.Get(CART, Call.Repair.CONFIRMED, terms(1)), replies::add);
+        await(() -> !replies.isEmpty());
+        assertEquals(4, replies.size());
+        await(() -> replies.size() == 10);
     }
 
     @Test

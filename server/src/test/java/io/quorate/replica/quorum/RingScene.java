@@ -30,7 +30,7 @@ abstract class RingScene {
     static final Bytes BLIND = Bytes.EMPTY;
 
     /** Pages of two rows, no room for changes or hints, and a flush after every entry. */
-    static final RingLimits TIGHT = new RingLimits(2, 1 << 20, 512, 0, 0, 1 << 20, 1 << 20, 1);
+    static final RingLimits TIGHT = new RingLimits(2, 1 << 20, 512, 0, 0, 1);
 
     final Timeline time = new Timeline(1);
     RingCluster cluster;

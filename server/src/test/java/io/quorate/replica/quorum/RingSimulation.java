@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.Share;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Condition;
 import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.dynamo.Session;
 
@@ -52,6 +54,10 @@ final class RingSimulation {
         cluster.forceMillis = time.any(List.of(1, 5, 40));
         for (RingNode node : cluster.nodes)
             node.wallAheadMillis = time.random.nextInt(-1, 2) * HOUR_MILLIS;
+        if (time.oneIn(4)) {
+            cluster.memory = () -> new RingMemory(Share.of(1_500), Share.of(8_000));
+            cluster.nodes.forEach(RingNode::restart);
+        }
         oracle = new CausalOracle(cluster);
         cluster.watcher = oracle;
     }
@@ -65,8 +71,6 @@ final class RingSimulation {
                 time.oneIn(4) ? 4 : usual.gapsMax(),
                 time.oneIn(4) ? 60 : usual.changesBytesMax(),
                 time.oneIn(4) ? 500 : usual.hintBytesMax(),
-                time.oneIn(4) ? 1_500 : usual.unkeptBytesMax(),
-                time.oneIn(4) ? 8_000 : usual.heldBytesMax(),
                 time.oneIn(2) ? 3_000 : usual.flushBytes());
     }
 

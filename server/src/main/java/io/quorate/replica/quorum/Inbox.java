@@ -1,0 +1,51 @@
+package io.quorate.replica.quorum;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.dynamo.RingInput;
+import io.quorate.core.dynamo.Rows;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * The calls and letters that wait for the machine. A turn takes them until it has read its share of
+ * rows, so that the node's other groups get their turns.
+ */
+final class Inbox {
+
+    private static final int TURN_READ_BYTES_MAX = 4 << 20;
+
+    /** Further letters are dropped, as by a full link. The node bounds the calls. */
+    private static final int LETTER_BYTES_MAX = 16 << 20;
+
+    private final Rows rows;
+    private final Queue<RingInput> waiting = new ArrayDeque<>();
+    private long letterBytes;
+
+    Inbox(Rows rows) {
+        this.rows = rows;
+    }
+
+    void add(RingInput input) {
+        if (input instanceof RingInput.Received && letterBytes > LETTER_BYTES_MAX) return;
+        letterBytes += letterBytes(input);
+        waiting.add(input);
+    }
+
+    void work(Consumer<RingInput> step) {
+        long end = rows.bytesRead() + TURN_READ_BYTES_MAX;
+        while (!waiting.isEmpty() && rows.bytesRead() < end) {
+            letterBytes -= letterBytes(waiting.element());
+            step.accept(waiting.remove());
+        }
+    }
+
+    private static int letterBytes(RingInput input) {
+        return input instanceof RingInput.Received received ? received.letter().bytes() : 0;
+    }
+
+    void arm(Alarm alarm) {
+        if (!waiting.isEmpty()) alarm.atOnce();
+    }
+}
