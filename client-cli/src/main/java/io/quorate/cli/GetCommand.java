@@ -106,7 +106,8 @@ final class GetCommand extends KvCommand {
         streams.flush();
         streams.err()
                 .printf(
-                        "kvctl get: the key '%s' has %d values. Merge them with 'kvctl resolve --seen %s'.%n",
+                        "kvctl get: the key '%s' has %d values. Merge them with 'kvctl"
+                                + " resolve --seen %s'.%n",
                         name, found.values().size(), found.context());
     }
 

@@ -36,7 +36,9 @@ final class KeyspaceCreateCommand extends Subcommand {
             paramLabel = "KIND",
             defaultValue = "consensus",
             description =
-                    "consensus: a leader orders all writes. quorum: no leader, so both sides of a partition can write, but only put, get, delete and range work. Default: ${DEFAULT-VALUE}")
+                    "consensus: a leader orders all writes. quorum: no leader, so both"
+                            + " sides of a partition can write, but only put, get, delete and"
+                            + " range work. Default: ${DEFAULT-VALUE}")
     private Replication replication;
 
     @Mixin private RingOptions ring;

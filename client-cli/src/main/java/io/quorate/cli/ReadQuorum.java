@@ -25,7 +25,9 @@ final class ReadQuorum {
             paramLabel = "WHEN",
             defaultValue = "confirmed",
             description =
-                    "In a quorum keyspace, if R is a majority. confirmed: answer once later reads must find what this one shows. background: answer at once. Default: ${DEFAULT-VALUE}")
+                    "In a quorum keyspace, if R is a majority. confirmed: answer once"
+                            + " later reads must find what this one shows. background: answer at"
+                            + " once. Default: ${DEFAULT-VALUE}")
     private Repair repair;
 
     QuorumOptions over(QuorumOptions others) {

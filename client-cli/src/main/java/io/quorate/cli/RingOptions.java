@@ -19,7 +19,8 @@ final class RingOptions {
             names = "--copies",
             paramLabel = "N",
             description =
-                    "With quorum: how many members hold the keys, 1 to 5. Default: 3, or all if they are fewer")
+                    "With quorum: how many members hold the keys, 1 to 5. Default: 3,"
+                            + " or all if they are fewer")
     private Optional<Integer> copies;
 
     @Option(
@@ -39,7 +40,9 @@ final class RingOptions {
             paramLabel = "RULE",
             defaultValue = "siblings",
             description =
-                    "With quorum: what becomes of writes that did not know of each other. siblings: all values stay. lww: the last writer wins, and the others are lost. Default: ${DEFAULT-VALUE}")
+                    "With quorum: what becomes of writes that did not know of each"
+                            + " other. siblings: all values stay. lww: the last writer wins, and"
+                            + " the others are lost. Default: ${DEFAULT-VALUE}")
     private Conflict conflict;
 
     QuorumSettings settings() {

@@ -16,7 +16,8 @@ final class SeenOption {
             paramLabel = "CONTEXT",
             converter = Reader.class,
             description =
-                    "In a quorum keyspace: replace exactly the values that an earlier answer knew. Its JSON has the context.")
+                    "In a quorum keyspace: replace exactly the values that an earlier"
+                            + " answer knew. Its JSON has the context.")
     private Optional<KeyContext> context;
 
     static final class Reader implements ITypeConverter<KeyContext> {

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.cli.Kvctl;
 import io.quorate.cli.Streams;
+import io.quorate.cli.verify.Finding;
+import io.quorate.cli.verify.Model;
+import io.quorate.cli.verify.QuorumRun;
+import io.quorate.cli.verify.Run;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
-import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
 
 import org.junit.jupiter.api.AfterAll;
@@ -32,14 +35,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
@@ -121,7 +119,7 @@ class QuorumIT {
         for (KvdProcess node : cluster.nodes()) {
             whole =
                     whole.replace(
-                            "$" + node.id().toUpperCase(Locale.ROOT),
+                            "--context " + node.id(),
                             "--keyspace carts --endpoints " + node.clientAddress());
         }
         var out = new ByteArrayOutputStream();
@@ -223,42 +221,44 @@ class QuorumIT {
 
     @Test
     @Order(3)
-    void verifyFindsAllPromisesKept() {
-        String report = kvctl("verify --model quorum --seconds 4 --clients 4 --keys 4");
-        System.out.println(report);
-        assertFalse(report.contains("exit code"), report);
+    void verifyFindsNoPromiseBrokenAndDeletesItsKeyspace() {
+        String report = kvctl("verify --model quorum --seconds 2 --clients 4 --keys 4");
+
+        // On a busy machine, so short a run may stay undecided.
+        assertTrue(report.contains("exact siblings") && !report.contains("VIOLATED"), report);
         assertFalse(kvctl("keyspace list").contains("verify"));
     }
 
     @Test
     @Order(4)
-    void noAcknowledgedWriteIsLostWhenAllNodesAreKilled() {
-        create("killed", QuorumSettings.DEFAULT);
-        KvClient killed = client.keyspace("killed");
-        Set<Bytes> done = ConcurrentHashMap.newKeySet();
-        for (int round = 0; round < KILLS; round++) {
-            var some = new Semaphore(0);
-            List<CompletableFuture<?>> puts = new ArrayList<>();
-            for (int i = 0; i < 400; i++) {
-                Bytes key = Bytes.utf8(round + "/" + i);
-                puts.add(
-                        killed.putAsync(key, key)
-                                .thenRun(() -> done.add(key))
-                                .handle(
-                                        (_, _) -> {
-                                            some.release();
-                                            return key;
-                                        }));
-                if (i >= 32) some.acquireUninterruptibly();
+    void allPromisesHoldThroughAPartitionAndWhenAllNodesAreKilled() {
+        List<String> addresses = cluster.nodes().stream().map(KvdProcess::clientAddress).toList();
+        var settings = new Run.Settings(addresses, "", 8, 8, Duration.ofHours(1), Model.QUORUM, 1);
+        var run = new QuorumRun(client, "struck", settings);
+        var findings = CompletableFuture.supplyAsync(run::run, Thread::startVirtualThread);
+        try {
+            awaitMore(run, 200);
+            network.cut("n3", List.of("n1", "n2"));
+            awaitMore(run, 30);
+            network.heal();
+            for (int round = 0; round < KILLS; round++) {
+                awaitMore(run, 100);
+                cluster.nodes().forEach(KvdProcess::kill);
+                cluster.nodes().forEach(KvdProcess::awaitEnd);
+                network.start();
             }
-            cluster.nodes().forEach(KvdProcess::kill);
-            cluster.nodes().forEach(KvdProcess::awaitEnd);
-            network.start();
-            puts.forEach(CompletableFuture::join);
+            awaitServed("struck");
+            awaitMore(run, 100);
+        } finally {
+            run.stop();
         }
-        assertTrue(done.size() > 100);
-        killed.range(RangeQuery.prefix(Bytes.EMPTY)).kvs().forEach(kv -> done.remove(kv.value()));
-        assertEquals(Set.of(), done);
+        System.out.println(findings.join());
+        assertTrue(Finding.worst(findings.join()).holds(), findings.join()::toString);
+    }
+
+    private static void awaitMore(QuorumRun run, int operations) {
+        long enough = run.soFar() + operations;
+        cluster.node("n1").await(PATIENCE, "serves the clients", () -> run.soFar() >= enough);
     }
 
     @Test

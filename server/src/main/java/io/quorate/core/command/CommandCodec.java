@@ -219,8 +219,7 @@ public final class CommandCodec {
             case CREATE_KEYSPACE -> creation(reader);
             case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
             case CHANGE_RING ->
-                    new Command.ChangeRing(
-                            new GroupId(reader.intVarint()), RingCodec.change(reader));
+                    new Command.ChangeRing(RouteCodec.group(reader), RingCodec.change(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembersCodec;
 import io.quorate.core.store.RowReader;
@@ -42,5 +43,11 @@ public final class RouteCodec {
         String word = new String(from.sized().toArray(), StandardCharsets.US_ASCII);
         return EngineKind.named(word)
                 .orElseThrow(() -> from.broken("has the unknown engine " + word));
+    }
+
+    static GroupId group(RowReader from) {
+        int number = from.intVarint();
+        if (number == 0) throw from.broken("names the group 0");
+        return new GroupId(number);
     }
 }

@@ -170,7 +170,9 @@ public final class Token {
         if ((written > 0 && asks(guarantees, SessionGuarantee.MONOTONIC_WRITES))
                 || (read > 0 && asks(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
             throw Failures.unsupported(
-                    "nothing orders writes between a quorum keyspace and another keyspace: use a session for each, or ask only for read-your-writes and monotonic-reads; not done");
+                    "nothing orders writes between a quorum keyspace and another"
+                            + " keyspace: use a session for each, or ask only for"
+                            + " read-your-writes and monotonic-reads; not done");
         }
     }
 

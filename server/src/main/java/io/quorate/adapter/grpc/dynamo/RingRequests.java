@@ -92,7 +92,8 @@ final class RingRequests {
         }
         if (request.getSortValue() != 0 || request.getOrderValue() != 0) {
             throw Failures.unsupported(
-                    "a quorum keyspace lists its keys only in ascending order: sort them in the client; not done");
+                    "a quorum keyspace lists its keys only in ascending order: sort"
+                            + " them in the client; not done");
         }
         return asked;
     }
