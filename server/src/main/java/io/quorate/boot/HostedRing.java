@@ -119,6 +119,7 @@ final class HostedRing implements Hosted {
         node.servers().drop(id);
         node.loop().residents().moveOut(id);
         node.steward().rings().forget(id);
+        node.peers().forget(id);
         node.figures().forget(id);
     }
 

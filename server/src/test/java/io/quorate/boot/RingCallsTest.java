@@ -193,6 +193,29 @@ final class RingCallsTest {
     }
 
     @Test
+    void aMemberThatLacksARingOfTheSessionIsBehind() {
+        var header = carts.get(KEY).header();
+        var newer =
+                new TreeMap<>(
+                        Map.of(header.group() + 1, new Floors.RingFloor(List.of(), List.of())));
+        var floors = new Floors(header.clusterId(), 0, new TreeMap<>(), new TreeMap<>(), newer);
+        Session hasty =
+                carts.with(carts.options().withTimeout(Duration.ofMillis(200)))
+                        .session(Token.of(floors));
+        while (assertThrows(NotDoneException.class, () -> hasty.get(KEY)).reason()
+                != Reason.BEHIND) {}
+    }
+
+    @Test
+    void aSessionDeletesAValueOfAnotherClientOnlyOnceItHasSeenIt() {
+        Session session = carts.session();
+        carts.put(KEY, B, session.put(KEY, A).header().context());
+        assertFalse(session.delete(KEY).deleted());
+        assertEquals(1, session.range(ALL).kvs().size());
+        assertTrue(session.delete(KEY).deleted());
+    }
+
+    @Test
     void aRangeOfManyPagesCountsKeysAndShowsEachValue() {
         Bytes large = Bytes.wrap(new byte[700_000]);
         for (int i = 0; i < 7; i++) carts.put(Bytes.utf8("k" + i % 6), large);

@@ -87,7 +87,7 @@ final class Calls {
         return call;
     }
 
-    RangePages pages(RangeQuery query, Consumer<Header> seen) {
+    RangePages pages(RangeQuery query, Consumer<RangePage> seen) {
         var pages = new RangePages(options.timeoutNanos());
         pages.begin(pages(query, pages.sink(seen)));
         return pages;

@@ -172,7 +172,7 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
     @Override
     public RangePages pages(RangeQuery query) {
         checkNotOnLoop();
-        return calls.pages(query, header -> {});
+        return calls.pages(query, page -> {});
     }
 
     @Override

@@ -37,16 +37,16 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     /**
      * Where the pages arrive.
      *
-     * @param seen gets the header of each page before the reader has the page
+     * @param seen gets each page before the reader has it
      */
-    RangeCall.Sink sink(Consumer<Header> seen) {
+    RangeCall.Sink sink(Consumer<RangePage> seen) {
         return new RangeCall.Sink() {
             @Override
             public void begun() {}
 
             @Override
             public boolean page(RangePage page) {
-                seen.accept(page.header());
+                seen.accept(page);
                 signals.add(new Signal.Page(page));
                 return true;
             }

@@ -5,6 +5,7 @@ import io.quorate.client.core.Guarantee;
 
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -102,6 +103,15 @@ public final class Session implements Kv {
     private void readAt(Header header) {
         if (header.quorum().isPresent()) inRing(header);
         else floors.updateAndGet(mine -> mine.afterRead(header.place()));
+    }
+
+    private void ranged(RangeResult range) {
+        shown(range.header(), range.kvs());
+    }
+
+    private void shown(Header header, List<KeyValue> kvs) {
+        readAt(header);
+        contexts.shown(client.options().keyspace(), kvs);
     }
 
     private void wrote(Answer answer) {
@@ -229,12 +239,12 @@ public final class Session implements Kv {
 
     @Override
     public DeleteResult delete(Bytes key) {
-        return delete(key, seen(key));
+        return delete(Keys.of(key));
     }
 
     @Override
     public CompletableFuture<DeleteResult> deleteAsync(Bytes key) {
-        return deleteAsync(key, seen(key));
+        return deleteAsync(Keys.of(key));
     }
 
     @Override
@@ -265,7 +275,8 @@ public final class Session implements Kv {
     }
 
     private CompletableFuture<DeleteResult> remove(Keys keys) {
-        if (keys instanceof Keys.One one) return remove(one.key(), seen(one.key()));
+        if (keys instanceof Keys.One one)
+            return remove(one.key(), contexts.toDelete(client.options().keyspace(), one.key()));
         return noted(this::deleted, (calls, end) -> calls.delete(keys, end));
     }
 
@@ -296,19 +307,21 @@ public final class Session implements Kv {
 
     @Override
     public RangeResult range(RangeQuery query) {
-        return client.await(() -> noted(this::read, (calls, noting) -> calls.range(query, noting)));
+        return client.await(
+                () -> noted(this::ranged, (calls, noting) -> calls.range(query, noting)));
     }
 
     @Override
     public CompletableFuture<RangeResult> rangeAsync(RangeQuery query) {
-        return client.userFuture(noted(this::read, (calls, noting) -> calls.range(query, noting)));
+        return client.userFuture(
+                noted(this::ranged, (calls, noting) -> calls.range(query, noting)));
     }
 
     /** Reads a range page by page. The session counts it as seen from the first page on. */
     @Override
     public RangePages pages(RangeQuery query) {
         client.checkNotOnLoop();
-        return now().calls.pages(query, this::readAt);
+        return now().calls.pages(query, page -> shown(page.header(), page.kvs()));
     }
 
     @Override

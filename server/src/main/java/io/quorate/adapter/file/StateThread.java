@@ -137,7 +137,8 @@ public final class StateThread implements StateWork.Place {
         if (!hasEndedWithin(patience)) return false;
         if (!shelf.flush())
             LOG.warn(
-                    "did not flush the store, because the disk is full: the journal has all its data");
+                    "did not flush the store, because the disk is full: the journal has"
+                            + " all its data");
         shelf.close();
         return true;
     }

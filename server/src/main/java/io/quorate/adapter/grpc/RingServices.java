@@ -19,7 +19,9 @@ final class RingServices implements GroupCalls {
     private final List<BindableService> services;
 
     RingServices(Serving node, ServedRing ring, SnapshotSource snapshots) {
-        var headers = new Headers(node.links().self(), ring.id());
+        var headers =
+                new Headers(
+                        node.links().self(), ring.id(), () -> node.holdings().directory().last());
         var failures = new Failures(node.links().directory(), ring.id());
         Heading heading = (_, answer) -> answer.accept(headers.ofEpoch(ring.epoch()).build());
         maintenance =

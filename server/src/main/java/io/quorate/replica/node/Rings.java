@@ -53,7 +53,7 @@ public final class Rings {
 
     /** A ring has moved out. */
     public void forget(GroupId ring) {
-        held.remove(ring).outbox.connect(Members.NONE);
+        held.remove(ring);
     }
 
     void look() {

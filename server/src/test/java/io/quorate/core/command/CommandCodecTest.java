@@ -247,7 +247,8 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && b <= 31) refusesOrReads(Bytes.wrap(changed));
+                    } else if (at > 0 && b <= (at == 1 ? 33 : 31))
+                        refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }
             }

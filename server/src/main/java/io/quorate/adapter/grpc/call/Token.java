@@ -178,12 +178,15 @@ public final class Token {
 
     /** Whether the session has used a group with a higher number. */
     public boolean goesBeyond(GroupId last) {
-        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value());
+        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
+                || floors.getRingsList().stream().anyMatch(used -> used.getGroup() > last.value());
     }
 
     /** Whether the session has read and written nothing yet, so that it accepts any state. */
     public boolean isNew() {
-        return floors.getGroupsCount() == 0 && floors.getEpoch() == 0;
+        return floors.getGroupsCount() == 0
+                && floors.getRingsCount() == 0
+                && floors.getEpoch() == 0;
     }
 
     /** The session's token after this read. */

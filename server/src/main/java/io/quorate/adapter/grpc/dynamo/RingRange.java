@@ -95,10 +95,12 @@ final class RingRange {
             Answers.send(call, page.setLast(true).setMore(hasMore).build());
             return;
         }
-        if (page.getKvsCount() > 0) call.onNext(page.build());
+        // Even a page without keys tells the caller that this member still works on the range.
+        call.onNext(page.build());
         from = found.next().get();
         asked = asked.continuing(found.session());
-        goOn();
+        // Not at once: the ring would read all pages in one turn, and keep the node from all else.
+        room.whenRoom(this::goOn);
     }
 
     private RangeResponse.Builder page(List<Reply.Item> items) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.Status;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
@@ -18,6 +19,7 @@ import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Session;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RangeRequest;
@@ -114,10 +116,17 @@ final class RingRequests {
         };
     }
 
-    private static Asked asked(RequestContext context, Optional<Token> token, OptionalInt quorum) {
+    private Asked asked(RequestContext context, Optional<Token> token, OptionalInt quorum) {
         Session session =
                 token.map(its -> RingFloors.session(its.inRing(), context.getGuaranteesList()))
                         .orElse(Session.NONE);
+        // By now the keyspace's name may belong to a ring that this node has not heard of.
+        if (token.isPresent() && token.get().goesBeyond(headers.lastGroup())) {
+            throw Failures.status(
+                    Status.Code.UNAVAILABLE,
+                    "the session has used a keyspace that this member does not know yet; not done",
+                    Failures.notDone(ErrorReason.BEHIND).setRetryAfterMs(Failures.RETRY_AFTER_MS));
+        }
         return new Asked(
                 context, token, new Call.Terms(quorum, timeoutNanos(context.getQuorum()), session));
     }

@@ -1,0 +1,43 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.engine.GroupId;
+import io.quorate.peer.v1.PeerMessage;
+import io.quorate.peer.v1.RingPetition;
+import io.quorate.replica.node.Petition;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+final class DynamoCodecTest {
+
+    private final DynamoCodec codec = new DynamoCodec(new RaftCodec());
+
+    @Test
+    void eachPetitionArrivesAsItWasSent() throws MalformedMessage {
+        for (RingChange change :
+                List.of(
+                        new RingChange.Follow(),
+                        new RingChange.Joined(0),
+                        new RingChange.Left(7))) {
+            var petition = new Petition(change);
+            assertEquals(petition, codec.decode(codec.encode(new GroupId(2), petition)));
+        }
+    }
+
+    @Test
+    void anEmptyPetitionOrLetterIsMalformed() {
+        var petition = PeerMessage.newBuilder().setPetition(RingPetition.getDefaultInstance());
+        var letter = PeerMessage.newBuilder().setLetter(ByteString.EMPTY);
+        assertThrows(MalformedMessage.class, () -> codec.decode(petition.build()));
+        assertThrows(MalformedMessage.class, () -> codec.decode(letter.build()));
+    }
+}
