@@ -187,7 +187,9 @@ final class SoleSurvivor {
     }
 
     private static LogId last(Recovered found) {
-        return tail(found).isEmpty() ? found.base() : tail(found).getLast().id();
+        if (!tail(found).isEmpty()) return tail(found).getLast().id();
+        List<LogId> skipped = found.skipped().lastOfTerms();
+        return skipped.isEmpty() ? found.base() : skipped.getLast();
     }
 
     /** The members according to the newest entry that names them, anywhere in the log. */

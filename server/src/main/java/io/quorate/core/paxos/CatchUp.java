@@ -61,10 +61,9 @@ final class CatchUp {
      * @param lastLacking the slot after which the node expects to hold the chosen values already
      */
     void turnEnds(LongSupplier lastLacking) {
-        if (!wants()) return;
         long next = learner.learned() + 1;
         if (next != askedFrom) retry.reset();
-        if (!retry.attempt()) return;
+        if (!wants() || !retry.attempt()) return;
         askedFrom = next;
         long last = Math.clamp(lastLacking.getAsLong(), next, teacher.get().learned());
         seat.send(teacher.get().id(), new Want(new Span(next, last)));

@@ -1,12 +1,14 @@
 package io.quorate.core.paxos;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.paxos.PaxosMessage.Accepted;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /** The values on their way to one acceptor, and those that it has accepted in this ballot. */
 final class Flights {
@@ -14,17 +16,25 @@ final class Flights {
     private record Flight(Span slots, int bytes, boolean isRepeated) {}
 
     private final Seat seat;
+    private final NodeId acceptor;
     private final Spans accepted = new Spans();
 
     /** In the order in which they left. */
     private final List<Flight> flying = new ArrayList<>();
 
-    private final ArrayDeque<Span> lost = new ArrayDeque<>();
+    private final PriorityQueue<Span> lost =
+            new PriorityQueue<>(Comparator.comparingLong(Span::first));
     private long sent;
     private long bytes;
     private long timeoutAtNanos;
 
-    Flights(Seat seat) {
+    /**
+     * After a timeout, one flight leaves at a time until one arrives. The link may only be slow.
+     */
+    private boolean isProbing;
+
+    Flights(Seat seat, NodeId acceptor) {
+        this.acceptor = acceptor;
         this.seat = seat;
     }
 
@@ -47,9 +57,10 @@ final class Flights {
             long unlearned = Math.max(flight.slots().first(), answer.learned() + 1);
             if (accepted.reachFrom(unlearned) >= flight.slots().last()) {
                 isOvertaken = true;
+                isProbing = false;
                 restartTimer();
             } else if (isOvertaken && !flight.isRepeated()) {
-                lost.addFirst(flight.slots());
+                lost.add(flight.slots());
             } else {
                 continue;
             }
@@ -58,6 +69,7 @@ final class Flights {
     }
 
     void loseAll() {
+        isProbing |= !flying.isEmpty();
         for (Flight flight : flying) lost.add(flight.slots());
         flying.clear();
         bytes = 0;
@@ -74,14 +86,16 @@ final class Flights {
      * meanwhile is left out: the acceptor asks for it at its own pace.
      */
     List<Entry> depart(SlotWindow open, long chosen, long proposed) {
+        if (isProbing && !flying.isEmpty()) return List.of();
         while (!lost.isEmpty()) {
             Span again = lost.remove();
-            List<Entry> values =
-                    open.values(Math.max(again.first(), chosen + 1), again.last(), Long.MAX_VALUE);
+            long first = accepted.reachFrom(Math.max(again.first(), chosen + 1)) + 1;
+            List<Entry> values = open.values(first, again.last(), Long.MAX_VALUE);
             if (!values.isEmpty()) return fly(values);
         }
         long next = Math.max(sent, chosen) + 1;
-        long room = Math.min(seat.bounds.flightBytesMax(), seat.memory.inflight().room());
+        long room =
+                Math.min(seat.bounds.flightBytesMax(), seat.memory.inflight().to(acceptor).room());
         if (next > proposed || bytes >= room || flying.size() >= seat.bounds.flightsMax())
             return List.of();
         return fly(open.values(next, proposed, Math.min(room, seat.bounds.messageBytesMax())));

@@ -15,6 +15,9 @@ import java.util.Optional;
  */
 final class Following {
 
+    /** A node that lags may wait long for a snapshot, so it fills only this part of its window. */
+    private static final int LAGGING_PART = 16;
+
     final FollowerReads reads;
     private final Roles roles;
     private final Seat seat;
@@ -49,11 +52,13 @@ final class Following {
         return lastAccepted;
     }
 
-    /** The slot before the first that waits only for the gap below it. */
+    /** The end of the last gap among the leader's chosen slots, so that one request closes all. */
     long lastLacking() {
-        List<Span> next = accepted.lowest(1);
-        boolean isWaiting = !next.isEmpty() && next.getFirst().first() <= chosen;
-        return isWaiting ? next.getFirst().first() - 1 : Long.MAX_VALUE;
+        return lags() ? accepted.lastMissing(chosen) : Long.MAX_VALUE;
+    }
+
+    private boolean lags() {
+        return learner.learned() < chosen;
     }
 
     void forgetLeader() {
@@ -100,8 +105,8 @@ final class Following {
     private boolean hasRoomFor(Span slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)
             return false;
-        return slots.first() == learner.learned() + 1
-                || acceptor.open.bytes() < seat.withinShare(seat.bounds.backlogBytesMax());
+        long room = seat.withinShare(seat.bounds.backlogBytesMax()) / (lags() ? LAGGING_PART : 1);
+        return slots.first() == learner.learned() + 1 || acceptor.open.bytes() < room;
     }
 
     /** Learns what the leader has called chosen, as far as this node has the leader's values. */

@@ -6,6 +6,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
+import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.UnfitChange;
 import io.quorate.core.engine.Refusal.UnfitChange.Problem;
@@ -51,7 +52,7 @@ final class HandOver {
 
     void begin(Leadership leadership, long asked, Optional<NodeId> wanted) {
         Optional<NodeId> to = wanted.or(() -> bestHeir(leadership).map(peer -> peer.id));
-        Optional<Refusal> refusal = whyNot(to);
+        Optional<Refusal> refusal = whyNot(leadership, to);
         if (refusal.isPresent()) {
             seat.emit(new Effect.RefuseRequest(asked, refusal.get()));
         } else if (to.get().equals(seat.self)) {
@@ -67,13 +68,21 @@ final class HandOver {
         }
     }
 
-    private Optional<Refusal> whyNot(Optional<NodeId> to) {
+    private Optional<Refusal> whyNot(Leadership leadership, Optional<NodeId> to) {
         if (stage != Stage.NONE) return Optional.of(new Refusal.ChangeInProgress());
-        if (to.isEmpty()) return Optional.of(new Refusal.NotHandedOver(Optional.of(seat.self)));
+        if (to.isEmpty() || !couldElect(leadership))
+            return Optional.of(new Refusal.NotHandedOver(Optional.of(seat.self)));
         Membership quorums = roles.learner().quorums();
         if (quorums.isVoter(to.get())) return Optional.empty();
         Problem problem = quorums.isLearner(to.get()) ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER;
         return Optional.of(new UnfitChange(problem, to));
+    }
+
+    /** With a small write quorum, a leader may work where its heir could not pass phase 1. */
+    private boolean couldElect(Leadership leadership) {
+        return roles.learner()
+                .quorums()
+                .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Peer::isHeard));
     }
 
     /**
@@ -97,6 +106,7 @@ final class HandOver {
         if (stage != Stage.DRAINING || heir.orElseThrow().learned() < learnedAtBegin) return;
         boolean isDrained = roles.delivery().applied() == leadership.commander.placed();
         if (!isDrained && !seat.hasCome(drainUntilNanos)) return;
+        if (!couldElect(leadership)) return;
         stage = Stage.TOLD;
         leadership.bequeath(heir.get());
     }

@@ -126,14 +126,12 @@ final class Leadership {
         if (hasBegun()) reads.turnEnds();
         peers.endFarewells();
         long keptByAll = roles.bookmark().kept();
-        long flyingBytes = 0;
         for (Peer peer : peers.all()) {
             speakTo(peer);
             keptByAll = Math.min(keptByAll, peer.kept());
-            flyingBytes = Math.max(flyingBytes, peer.flights.bytes());
+            seat.memory.inflight().to(peer.id).hold(peer.flights.bytes());
         }
         learner.keptByAll(keptByAll);
-        seat.memory.inflight().hold(flyingBytes);
     }
 
     /** A peer that does not answer gets only heartbeats, so that nothing piles up for it. */
@@ -173,7 +171,7 @@ final class Leadership {
     }
 
     void end(String why) {
-        seat.memory.inflight().hold(0);
+        seat.memory.inflight().giveBack();
         if (!isOpen()) return;
         seat.note(new Event.SteppedDown(commander.round, why));
         reads.end();

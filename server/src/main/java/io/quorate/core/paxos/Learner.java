@@ -115,9 +115,10 @@ final class Learner {
         open.removeThrough(base);
         chosen.removeThrough(base);
         supersede(base);
-        if (members.isEmpty() || members.equals(members())) return;
+        if (members.isEmpty()) return;
+        if (!members.equals(members())) seat.note(new Event.MembersChanged(base, members));
+        // Equal members may have changed and changed back, so no promise from before counts.
         configuration = new Configuration(base, members);
-        seat.note(new Event.MembersChanged(base, members));
     }
 
     private void supersede(long base) {

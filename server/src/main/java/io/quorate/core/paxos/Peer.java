@@ -32,7 +32,7 @@ final class Peer {
     Peer(Seat seat, NodeId id, long chosen) {
         this.seat = seat;
         this.id = id;
-        flights = new Flights(seat);
+        flights = new Flights(seat, id);
         heardAtNanos = seat.nowNanos();
         leaseEndNanos = seat.nowNanos();
         goalSetNanos = seat.nowNanos();

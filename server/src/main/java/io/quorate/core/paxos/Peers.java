@@ -38,11 +38,11 @@ final class Peers {
 
     void endFarewells() {
         long slot = learner.configuration().slot();
-        all().removeIf(
-                        peer ->
-                                !isMember(peer)
-                                        && (peer.learned() >= slot
-                                                || seat.hasCome(farewellsEndNanos)));
+        boolean isOver = seat.hasCome(farewellsEndNanos);
+        for (NodeId gone : where(peer -> !isMember(peer) && (isOver || peer.learned() >= slot))) {
+            peers.remove(gone);
+            seat.memory.inflight().to(gone).hold(0);
+        }
     }
 
     private boolean isMember(Peer peer) {

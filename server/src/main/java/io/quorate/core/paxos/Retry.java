@@ -2,34 +2,43 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.Alarm;
 
-/** Paces a request that may be lost. Each wait is twice the last, so a slow link is not flooded. */
+/**
+ * Paces requests that may be lost. It waits twice as long as the last one took, and twice as long
+ * again after each repetition, so a slow link is not flooded.
+ */
 final class Retry {
 
-    private static final int DOUBLINGS_MAX = 4;
+    private static final int WAIT_HEARTBEATS_MAX = 16;
 
     private final Seat seat;
-    private int attempts;
+    private boolean isAsking;
+    private long askedAtNanos;
+    private long waitNanos;
     private long dueNanos;
 
     Retry(Seat seat) {
         this.seat = seat;
     }
 
-    /** The next request may leave at once. */
+    /** The request is over, and the next may leave at once. */
     void reset() {
-        attempts = 0;
+        if (isAsking) waitNanos = seat.nowNanos() - askedAtNanos;
+        isAsking = false;
     }
 
     /** Whether a request may leave now. If so, it counts as sent. */
     boolean attempt() {
-        if (attempts > 0 && !seat.hasCome(dueNanos)) return false;
-        dueNanos = seat.nowNanos() + (seat.config.heartbeatNanos() << attempts);
-        attempts = Math.min(attempts + 1, DOUBLINGS_MAX);
+        if (isAsking && !seat.hasCome(dueNanos)) return false;
+        if (!isAsking) askedAtNanos = seat.nowNanos();
+        isAsking = true;
+        long heartbeat = seat.config.heartbeatNanos();
+        waitNanos = Math.clamp(2 * waitNanos, heartbeat, WAIT_HEARTBEATS_MAX * heartbeat);
+        dueNanos = seat.nowNanos() + waitNanos;
         return true;
     }
 
     void arm(Alarm alarm) {
-        if (attempts == 0) alarm.atOnce();
-        else alarm.at(dueNanos);
+        if (isAsking) alarm.at(dueNanos);
+        else alarm.atOnce();
     }
 }

@@ -27,6 +27,11 @@ final class Spans {
         return span == null ? slot - 1 : Math.max(slot - 1, span.getValue());
     }
 
+    /** The highest slot up to this one that is not in the set. */
+    long lastMissing(long slot) {
+        return reachFrom(slot) < slot ? slot : lastByFirst.floorKey(slot) - 1;
+    }
+
     /** Forgets the spans that end at or before a slot. */
     void forgetThrough(long slot) {
         while (!lastByFirst.isEmpty() && lastByFirst.firstEntry().getValue() <= slot)

@@ -140,4 +140,13 @@ class CommanderTest {
         n1.hears(2, new Accepted(round, List.of(), 2, 2, 0, 0));
         assertEquals(List.of(n(4), n(5)), Members.of(n1.proposed().getLast()).removed());
     }
+
+    @Test
+    void afterATimeoutOnlyOneMessageIsSentAgain() {
+        n1.offer(2);
+        n1.pass(2);
+        n1.sent.clear();
+        n1.pass(210);
+        assertEquals(List.of(Entry.noOp(round, 1)), n1.proposed());
+    }
 }

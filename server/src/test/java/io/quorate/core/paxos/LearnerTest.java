@@ -73,4 +73,11 @@ class LearnerTest {
         n1.restart();
         assertEquals(voters(5), n1.status().members());
     }
+
+    @Test
+    void oneRequestClosesAllGaps() {
+        n1.hears(2, accept(4, 0, value(4, 2)));
+        n1.hears(2, accept(4, 4, value(4, 4)));
+        assertEquals(List.of(new Want(new Span(1, 3))), n1.told(2, Want.class));
+    }
 }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.paxos.PaxosMessage.Prepare;
@@ -143,5 +144,14 @@ class ScoutTest {
             int waited = n1.awaitPoll();
             assertTrue(waited >= least && waited <= 2 * least, waited + " ms");
         }
+    }
+
+    @Test
+    void aSnapshotEndsPhase1EvenIfTheMembersAreTheSameAgain() {
+        long round = n1.campaigns();
+        n1.hears(2, promise(round));
+        n1.hears(3, promise(round, run(1, 1, 7, 7)));
+        n1.takes(new Input.SnapshotInstalled(new LogId(round + 1, 100), voters(5)));
+        assertEquals(List.of(), n1.proposed());
     }
 }

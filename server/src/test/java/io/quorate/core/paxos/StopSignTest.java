@@ -125,4 +125,15 @@ class StopSignTest {
                 new UnfitChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()),
                 leader.did(Effect.RefuseRequest.class).getLast().refusal());
     }
+
+    @Test
+    void aLeaderThatNobodyCouldReplaceDoesNotHandOver() {
+        var house = new Parliament(5, 5);
+        house.at(1).asks(new MembershipChange.WriteQuorum(2));
+        house.cutOff(4, 5);
+        house.pass(400);
+        house.at(1).takes(new Input.TransferLeadership(9, Optional.empty()));
+        house.pass(20);
+        assertTrue(house.writes(house.at(1)));
+    }
 }
