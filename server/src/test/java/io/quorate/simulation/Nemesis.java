@@ -33,6 +33,8 @@ final class Nemesis {
 
     void begin() {
         world.invariants().whenElected(this::elected);
+        if (world.swarm().meanNanos().containsKey(FaultKind.ROT))
+            operator.changeMembersInTheNextAlarm();
         for (Map.Entry<FaultKind, Long> fault : world.swarm().meanNanos().entrySet()) {
             scheduleNext(fault.getKey(), fault.getValue());
         }

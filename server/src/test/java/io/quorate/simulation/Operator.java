@@ -33,6 +33,7 @@ final class Operator {
     private static final int MEMBERS_WANTED_MAX = 7;
 
     private static final long RETIREMENT_MEAN_NANOS = 300_000_000;
+    private static final long ALARM_LOOK_NANOS = 20_000_000;
 
     private final World world;
     private final Cluster cluster;
@@ -44,6 +45,17 @@ final class Operator {
         this.cluster = cluster;
         this.healing = healing;
         this.random = random;
+    }
+
+    /** An alarm lasts only until the state is replaced, so chance alone seldom asks during one. */
+    void changeMembersInTheNextAlarm() {
+        boolean isAlarmed =
+                cluster.leader()
+                        .flatMap(leader -> leader.replica(world.group()))
+                        .filter(replica -> !replica.soundness().alarmed().isEmpty())
+                        .isPresent();
+        if (isAlarmed) changeMembers();
+        else healing.after(ALARM_LOOK_NANOS, this::changeMembersInTheNextAlarm);
     }
 
     /** Asks whoever leads for some change. */

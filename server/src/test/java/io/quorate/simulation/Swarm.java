@@ -153,6 +153,8 @@ record Swarm(
         Clocks clocks = clocks(random);
         DiskLosses losses = random.nextInt(20) == 0 ? DiskLosses.UNBOUNDED : DiskLosses.SURVIVABLE;
         Map<FaultKind, Long> faults = faults(random, clocks, losses);
+        // Runs with groups are short, and only a journal of several segments can be damaged.
+        if (groups > 1) faults.computeIfPresent(FaultKind.DAMAGE, (_, mean) -> mean / 4);
         int clients = 2 + random.nextInt(groups > 1 ? 2 : 4);
         int sessions = 1 + random.nextInt(3);
         long chaos = (2_500 + random.nextInt(groups > 1 ? 2_000 : 5_000)) * MILLISECOND;
@@ -179,7 +181,7 @@ record Swarm(
                 (2 + random.nextInt(8)) * MILLISECOND,
                 raft(random, faults, usual),
                 limits(random),
-                journal(random, losses),
+                journal(random, groups > 1 || losses == DiskLosses.UNBOUNDED ? 20 << 10 : 96 << 10),
                 1 << (10 + random.nextInt(6)),
                 random.nextInt(4) == 0 ? 1 + random.nextInt(20) : 0,
                 network(random),
@@ -313,8 +315,7 @@ record Swarm(
                 1 + random.nextInt(3));
     }
 
-    private static JournalLimits journal(SplittableRandom random, DiskLosses losses) {
-        int segmentMax = losses == DiskLosses.UNBOUNDED ? 20 << 10 : 96 << 10;
+    private static JournalLimits journal(SplittableRandom random, int segmentMax) {
         int segment = (int) Randomness.logarithmic(random, 16 << 10, segmentMax);
         int batch = (int) Randomness.logarithmic(random, 4 << 10, segment / 4);
         return new JournalLimits(segment, batch);
