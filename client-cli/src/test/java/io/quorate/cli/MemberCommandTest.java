@@ -44,7 +44,8 @@ final class MemberCommandTest {
 
     @Test
     void scriptsGetTheColumnOfLivenessOnlyIfTheyAsk() {
-        kvctl("member", "add", "n4=10.0.0.4:7201");
+        Ran add = kvctl("--timeout", "60s", "member", "add", "n4=10.0.0.4:7201");
+        assertEquals(0, add.code(), add.err());
         assertTrue(kvctl("member", "list").out().endsWith(" 10.0.0.4:7201\n"));
         assertEquals(
                 List.of("LIVENESS", "alive", "alive", "alive", "unknown"),
