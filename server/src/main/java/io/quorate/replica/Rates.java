@@ -1,14 +1,16 @@
 package io.quorate.replica;
 
 import io.quorate.core.PeerShares;
+import io.quorate.core.Share;
 import io.quorate.replica.snapshot.ByteRate;
 
 /**
  * How fast a node's replicas together send snapshots and scrub their stores.
  *
+ * @param scans the scrubs that are under way
  * @param transfers the snapshots on their way to each member
  */
-public record Rates(ByteRate snapshots, ByteRate scrubs, PeerShares transfers) {
+public record Rates(ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares transfers) {
 
     /**
      * If all groups sent at once, each would be so slow that the journal gives up the log behind
@@ -16,16 +18,21 @@ public record Rates(ByteRate snapshots, ByteRate scrubs, PeerShares transfers) {
      */
     private static final int TRANSFERS_MAX = 2;
 
+    /** Each scrub keeps a view and its current row. More of them would only take longer. */
+    private static final int SCANS_MAX = 4;
+
     /** For the first replica of a node. */
     public static Rates of(Limits limits) {
         return new Rates(
                 limits.snapshots().newRate(),
                 limits.digests().newScrubRate(),
+                Share.of(SCANS_MAX),
                 PeerShares.of(TRANSFERS_MAX));
     }
 
     /** For another replica of the same node. */
     public Rates another() {
-        return new Rates(snapshots.another(), scrubs.another(), transfers.another());
+        return new Rates(
+                snapshots.another(), scrubs.another(), scans.another(), transfers.another());
     }
 }

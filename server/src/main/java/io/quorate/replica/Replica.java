@@ -103,6 +103,7 @@ public final class Replica implements Resident {
                         ports.scrubbing(),
                         limits.digests(),
                         rates.scrubs(),
+                        rates.scans(),
                         judged);
         this.admission = new Admission(bearings, fitness, applying, digests);
         this.effects =

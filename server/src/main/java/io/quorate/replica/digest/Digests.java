@@ -3,6 +3,7 @@ package io.quorate.replica.digest;
 import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.Share;
 import io.quorate.core.Timed;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
@@ -116,6 +117,7 @@ public final class Digests implements Timed {
             Scrubbing scrubbing,
             DigestLimits limits,
             ByteRate scrubRate,
+            Share scans,
             Owner owner) {
         this.self = self;
         this.bearings = bearings;
@@ -125,7 +127,7 @@ public final class Digests implements Timed {
         this.comparing = new Pace(limits.periodNanos());
         this.wishing = new Pace(limits.periodNanos());
         this.confirming = new Pace(limits.periodNanos());
-        this.scrub = new Scrub(state, scrubbing, limits, scrubRate, this::scrubbed);
+        this.scrub = new Scrub(state, scrubbing, limits, scrubRate, scans, this::scrubbed);
         // No entry is applied to a state after the one that condemned it. A state that has come
         // further is another one, from a member that had applied that entry and was not in doubt.
         if (state.isJustCompared()) takeToHeart();

@@ -1,6 +1,7 @@
 package io.quorate.replica.digest;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.Share;
 import io.quorate.core.Timed;
 import io.quorate.core.command.Digest;
 import io.quorate.core.state.DigestScan;
@@ -21,6 +22,9 @@ final class Scrub implements Timed {
     /** How much one piece of work reads, and the rest of its last row. Other work waits for it. */
     static final int PIECE_BYTES = 128 << 10;
 
+    /** How often a group looks whether it is its turn. */
+    private static final long WAIT_NANOS = 1_000_000_000;
+
     private static final class Run {
         final DigestScan scan;
         final Digest expected;
@@ -40,11 +44,13 @@ final class Scrub implements Timed {
     private final DigestLimits limits;
     private final Consumer<DigestEvent.Scrubbed> ended;
     private final ByteRate rate;
+    private final Share scans;
     private Optional<Run> run = Optional.empty();
     private boolean hasRun;
     private long endedNanos;
 
     /**
+     * @param scans counts the node's scrubs
      * @param ended receives the result of each scrub
      */
     Scrub(
@@ -52,12 +58,14 @@ final class Scrub implements Timed {
             Scrubbing port,
             DigestLimits limits,
             ByteRate rate,
+            Share scans,
             Consumer<DigestEvent.Scrubbed> ended) {
         this.state = state;
         this.port = port;
         this.limits = limits;
         this.ended = ended;
         this.rate = rate;
+        this.scans = scans;
     }
 
     /** The bytes that the current scrub has read. */
@@ -71,6 +79,8 @@ final class Scrub implements Timed {
         if (run.isEmpty()) {
             if (hasRun && nowNanos - endedNanos < limits.scrubPauseNanos()) return;
             if (state.applied().index() == 0) return;
+            if (scans.room() == 0) return;
+            scans.hold(1);
             hasRun = true;
             run = Optional.of(new Run(state.view(), nowNanos));
             rate.begin(nowNanos);
@@ -82,7 +92,8 @@ final class Scrub implements Timed {
     @Override
     public void arm(Alarm alarm) {
         if (limits.scrubBytesPerSecond() == 0 || state.applied().index() == 0) return;
-        if (!hasRun) alarm.atOnce();
+        if (scans.room() == 0) alarm.after(WAIT_NANOS);
+        else if (!hasRun) alarm.atOnce();
         else if (run.isEmpty()) alarm.at(endedNanos + limits.scrubPauseNanos());
         else if (!run.get().isReading) rate.arm(alarm);
     }
@@ -116,6 +127,7 @@ final class Scrub implements Timed {
     private void end(long nowNanos, DigestEvent.Result result) {
         Run over = run.orElseThrow();
         run = Optional.empty();
+        scans.hold(0);
         endedNanos = nowNanos;
         over.scan.close();
         ended.accept(
@@ -126,6 +138,7 @@ final class Scrub implements Timed {
     void breakOff() {
         run.filter(now -> !now.isReading).ifPresent(now -> now.scan.close());
         run = Optional.empty();
+        scans.hold(0);
         hasRun = false;
     }
 }

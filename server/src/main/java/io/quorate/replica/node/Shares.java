@@ -16,6 +16,7 @@ public record Shares(LatestCache cache, LogMemory log, WatchShares watches, Rate
     /** The group has had its last turn, which has ended its watches. */
     public void giveBack() {
         log.giveBack();
+        rates.scans().hold(0);
         rates.transfers().giveBack();
     }
 }

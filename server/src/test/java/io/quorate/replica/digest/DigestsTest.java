@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.Share;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -45,6 +46,7 @@ class DigestsTest {
                     (scan, bytes) -> {},
                     new DigestLimits(1_000_000_000L, 0, 0),
                     DigestLimits.NEVER.newScrubRate(),
+                    Share.of(1),
                     new Telling());
 
     /** He was damaged, and has got a state that ends behind what he said so of. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.Share;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.Entry;
@@ -24,6 +25,31 @@ class ScrubTest {
     private static final int ROWS = 8;
     private static final int TICK_NANOS = 5_000_000;
 
+    @Test
+    void waitsForItsTurnAndThenPassesItOn() {
+        var state = new KeyValueMachine(new MemoryStore(), 0);
+        state.apply(List.of(Entry.noOp(1, 1)));
+        Queue<DigestScan> asked = new ArrayDeque<>();
+        DigestLimits limits = DigestLimits.defaults(ROW_BYTES);
+        Share other = Share.of(1);
+        var scrub =
+                new Scrub(
+                        state,
+                        (scan, _) -> asked.add(scan),
+                        limits,
+                        limits.newScrubRate(),
+                        other.another(),
+                        _ -> {});
+        other.hold(1);
+        scrub.tick(0);
+        assertEquals(0, asked.size());
+        other.hold(0);
+        scrub.tick(1);
+        assertEquals(0, other.room());
+        scrub.read(2, asked.remove(), Scrubbing.Progress.CLOSED);
+        assertEquals(1, other.room());
+    }
+
     /** A row is read whole, however much larger it is than a piece of work. */
     @Test
     void readsLargeRowsNoFasterThanSmallOnes() {
@@ -41,6 +67,7 @@ class ScrubTest {
                         (scan, _) -> asked.add(scan),
                         aRowASecond,
                         aRowASecond.newScrubRate(),
+                        Share.of(1),
                         ended::add);
         for (long now = 0; ended.isEmpty(); now += TICK_NANOS) {
             scrub.tick(now);
