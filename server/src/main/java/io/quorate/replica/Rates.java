@@ -1,17 +1,38 @@
 package io.quorate.replica;
 
+import io.quorate.core.PeerShares;
+import io.quorate.core.Share;
 import io.quorate.replica.snapshot.ByteRate;
 
-/** How fast a node's replicas together send snapshots and scrub their stores. */
-public record Rates(ByteRate snapshots, ByteRate scrubs) {
+/**
+ * How fast a node's replicas together send snapshots and scrub their stores.
+ *
+ * @param scans the scrubs that are under way
+ * @param transfers the snapshots on their way to each member
+ */
+public record Rates(ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares transfers) {
+
+    /**
+     * If all groups sent at once, each would be so slow that the journal gives up the log behind
+     * its snapshot. With two, one sends while the other takes or checks its files.
+     */
+    private static final int TRANSFERS_MAX = 2;
+
+    /** Each scrub keeps a view and its current row. More of them would only take longer. */
+    private static final int SCANS_MAX = 4;
 
     /** For the first replica of a node. */
     public static Rates of(Limits limits) {
-        return new Rates(limits.snapshots().newRate(), limits.digests().newScrubRate());
+        return new Rates(
+                limits.snapshots().newRate(),
+                limits.digests().newScrubRate(),
+                Share.of(SCANS_MAX),
+                PeerShares.of(TRANSFERS_MAX));
     }
 
     /** For another replica of the same node. */
     public Rates another() {
-        return new Rates(snapshots.another(), scrubs.another());
+        return new Rates(
+                snapshots.another(), scrubs.another(), scans.another(), transfers.another());
     }
 }
