@@ -1,6 +1,7 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Distribution;
+import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -73,7 +75,9 @@ final class Campaign {
             write(page, ReportPage.of(test, result));
             System.out.println(test + ", round of seed " + seed + ": " + of + "; " + page);
             if (!result.wrong().isEmpty()) {
-                Path seen = keep(name, result);
+                List<Path> seen = new ArrayList<>();
+                result.seen()
+                        .forEach((keyspace, its) -> seen.add(keep(name + "-" + keyspace, its)));
                 throw new AssertionError(
                         String.join("\n", result.wrong()) + "\nwhat was seen: " + seen);
             }
@@ -84,10 +88,10 @@ final class Campaign {
         }
     }
 
-    private Path keep(String name, Round.Result result) {
+    private Path keep(String name, History seen) {
         Path file = pages.resolve(name + ".history");
         try (Writer out = Files.newBufferedWriter(file)) {
-            HistoryText.write(result.seen(), out);
+            HistoryText.write(seen, out);
             return file;
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);

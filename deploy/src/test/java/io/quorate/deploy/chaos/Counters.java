@@ -35,18 +35,24 @@ final class Counters implements AutoCloseable {
     private final AtomicLongArray counted = new AtomicLongArray(COUNTERS);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final KvClient plain;
+    private final List<String> keyspaces;
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
 
-    /** Begins to count. */
-    Counters(List<String> addresses) {
+    /** Begins to count, with the counters spread over some keyspaces. */
+    Counters(List<String> addresses, List<String> keyspaces) {
+        this.keyspaces = keyspaces;
         plain = PatientClient.of(String.join(",", addresses));
         for (int i = 0; i < CLIENTS; i++) {
             int counter = i % COUNTERS;
             KvClient client = plain.with(plain.options().withTimeout(PATIENCE)).exactlyOnce();
             clients.add(
                     CompletableFuture.runAsync(
-                            () -> count(client, counter), Thread.ofVirtual()::start));
+                            () -> count(of(counter, client), counter), Thread.ofVirtual()::start));
         }
+    }
+
+    private KvClient of(int counter, KvClient client) {
+        return client.keyspace(keyspaces.get(counter % keyspaces.size()));
     }
 
     private static Bytes key(int counter) {
@@ -98,7 +104,7 @@ final class Counters implements AutoCloseable {
         List<String> wrong = new ArrayList<>();
         try (var client = PatientClient.of(member.clientAddress(), Consistency.LINEARIZABLE)) {
             for (int counter = 0; counter < COUNTERS; counter++) {
-                Optional<KeyValue> kv = client.get(key(counter)).kv();
+                Optional<KeyValue> kv = of(counter, client).get(key(counter)).kv();
                 long versions = kv.map(KeyValue::version).orElse(0L);
                 if (number(kv) != counted.get(counter) || versions != counted.get(counter)) {
                     wrong.add(member.id() + " shows " + kv + ", counted " + counted.get(counter));

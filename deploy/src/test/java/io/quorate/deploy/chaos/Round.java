@@ -1,21 +1,16 @@
 package io.quorate.deploy.chaos;
 
-import io.quorate.cli.verify.Finding;
-import io.quorate.cli.verify.Model;
-import io.quorate.cli.verify.Run;
 import io.quorate.client.DigestComparison;
 import io.quorate.client.KvClient;
-import io.quorate.client.RequestOptions;
-import io.quorate.deploy.Lull;
+import io.quorate.deploy.OwnGroup;
 import io.quorate.deploy.PatientClient;
 import io.quorate.verify.History;
-import io.quorate.verify.Operation;
 import io.quorate.verify.Verdict;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * One round: a cluster of its own, three kinds of clients, the faults that a seed draws, and the
@@ -24,13 +19,12 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Round {
 
-    private static final int MIXED_CLIENTS = 4;
-    private static final int MIXED_KEYS = 12;
-    private static final Duration MIXED_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration LONGER_THAN_ANY = Duration.ofHours(1);
+    /**
+     * A keyspace with a group of its own, so that most faults meet a leader and a follower at once.
+     */
+    private static final String APART = "apart";
 
-    /** Fewer answers than that would show nothing. */
-    private static final int ANSWERED_MIN = 1_000;
+    private static final List<String> KEYSPACES = List.of("default", APART);
 
     private final long seed;
     private final Target target;
@@ -45,78 +39,51 @@ final class Round {
 
     /** Plays it to its end, and judges. */
     Result play() {
-        try (var client = client();
-                var writers = new Writers(target.addresses(), timeline);
-                var counters = new Counters(target.addresses())) {
-            var run = new Run(client, mixed(), Lull::heed);
-            var mixed = CompletableFuture.supplyAsync(() -> history(run));
+        try (var client = PatientClient.of(String.join(",", target.addresses()))) {
+            OwnGroup.create(client, APART);
+            return play(client);
+        }
+    }
+
+    private Result play(KvClient client) {
+        try (var writers = new Writers(target.addresses(), timeline);
+                var counters = new Counters(target.addresses(), KEYSPACES)) {
+            List<Mixed> mixed =
+                    KEYSPACES.stream()
+                            .map(name -> new Mixed(client, name, target.addresses(), seed))
+                            .toList();
             try {
+                mixed.forEach(each -> Patience.await("the mixed clients work", each::hasBegun));
                 var nemesis = new Nemesis(target, timeline);
                 nemesis.settle();
                 Schedule.of(seed, target.blows()).forEach(nemesis::inflict);
             } finally {
-                run.stop();
+                mixed.forEach(Mixed::stop);
             }
             counters.stop();
             writers.stop();
-            History history = mixed.join();
-            judge(run, history);
+            Map<String, History> seen = new TreeMap<>();
+            for (Mixed each : mixed) {
+                seen.put(each.keyspace(), each.seen());
+                wrong.addAll(each.wrong(target.members()));
+            }
             Verdict durable = writers.judge(target.members());
             if (!durable.holds()) wrong.add("what was written: " + durable);
             target.members().forEach(member -> wrong.addAll(counters.wrongAt(member)));
             if (counters.total() == 0) wrong.add("nothing was counted");
-            awaitAlike();
+            Patience.await("the states of all members are alike", () -> areAlike(client));
             List<String> ids = target.members().stream().map(Member::id).toList();
-            return new Result(seed, ids, timeline, history, counters.total(), wrong);
+            return new Result(seed, ids, timeline, seen, counters.total(), wrong);
         }
     }
 
-    private KvClient client() {
-        var options = RequestOptions.defaults().withTimeout(MIXED_TIMEOUT);
-        return KvClient.builder().endpoints(target.addresses()).options(options).build();
-    }
-
-    private Run.Settings mixed() {
-        return new Run.Settings(
-                target.addresses(),
-                "mixed/",
-                MIXED_CLIENTS,
-                MIXED_KEYS,
-                LONGER_THAN_ANY,
-                Model.ALL,
-                seed);
-    }
-
-    private static History history(Run run) {
-        try {
-            return run.run();
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError("interrupted while clients worked", interrupted);
-        }
-    }
-
-    private void judge(Run run, History history) {
-        for (Finding finding : Finding.of(history, Model.ALL)) {
-            if (!finding.verdict().holds()) {
-                wrong.add(finding.checker() + ": " + finding.verdict());
-            }
-        }
-        long answered = history.operations().stream().filter(Operation::isOk).count();
-        if (answered < ANSWERED_MIN) wrong.add("only " + answered + " operations were answered");
-        for (Member member : target.members()) {
-            if (!run.readsByNode().containsKey(member.id())) {
-                wrong.add(member.id() + " answered no read");
-            }
-        }
-    }
-
-    /** All members' states come to the same, by their own account. */
-    private void awaitAlike() {
-        try (var client = PatientClient.of(String.join(",", target.addresses()))) {
-            Patience.await(
-                    "the states of all members are alike",
-                    () -> areAlike(client.digests().compare(), target.members().size()));
-        }
+    /** Whether all members have the same states in all groups, by their own account. */
+    private boolean areAlike(KvClient client) {
+        var asked =
+                KEYSPACES.stream()
+                        .map(name -> client.keyspace(name).digests().compareAsync())
+                        .toList();
+        return asked.stream().allMatch(each -> areAlike(each.join(), target.members().size()));
     }
 
     private static boolean areAlike(DigestComparison compared, int members) {
@@ -129,7 +96,7 @@ final class Round {
     /**
      * What a round came to.
      *
-     * @param seen all that the mixed clients saw
+     * @param seen all that the mixed clients saw, by keyspace
      * @param counted how many increments were done
      * @param wrong what no correct store would have done, in words
      */
@@ -137,7 +104,7 @@ final class Round {
             long seed,
             List<String> members,
             Timeline timeline,
-            History seen,
+            Map<String, History> seen,
             long counted,
             List<String> wrong) {
 

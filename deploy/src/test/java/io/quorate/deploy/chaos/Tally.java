@@ -1,5 +1,7 @@
 package io.quorate.deploy.chaos;
 
+import io.quorate.verify.History;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +38,7 @@ record Tally(
                 timeline.kills(),
                 timeline.killsOfLeaders().size(),
                 timeline.acknowledgedSoFar(),
-                result.seen().operations().size(),
+                result.seen().values().stream().mapToLong(History::size).sum(),
                 result.counted(),
                 timeline.gapsMillis());
     }
@@ -76,7 +78,7 @@ record Tally(
 
     /** A round's figures from its line. */
     static Tally parse(String line) {
-        String[] words = line.split(" ");
+        String[] words = line.split(" ", -1);
         String gaps = words[5].substring("gaps:".length());
         return new Tally(
                 1,
