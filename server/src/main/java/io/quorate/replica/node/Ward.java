@@ -17,7 +17,9 @@ import io.quorate.replica.Failure;
 import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One consensus group in the care of the {@link Steward}, which asks it for one thing at a time.
@@ -29,6 +31,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     final KeyValueMachine state;
     private final Mailboxes mailboxes;
     private boolean isAsked;
+    private int heirs;
     private long earlierCommit = Long.MAX_VALUE;
     private Members followed = Members.NONE;
     private Members following = Members.NONE;
@@ -72,12 +75,28 @@ final class Ward implements ChangeAnswer, WriteAnswer {
                 && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
     }
 
+    /** Another voter that is connected, that keeps up, and that the cluster has not removed. */
+    Optional<NodeId> heir(Members cluster, Set<NodeId> connected) {
+        List<NodeId> fit =
+                engine.bearings().members().nextVoters().stream()
+                        .filter(
+                                voter ->
+                                        !cluster.isRemoved(voter)
+                                                && keepsUp(voter)
+                                                && connected.contains(voter))
+                        .toList();
+        // In turn, because the heir may have been removed too without knowing it.
+        return fit.isEmpty()
+                ? Optional.empty()
+                : Optional.of(fit.get(Math.floorMod(heirs++, fit.size())));
+    }
+
     void lookEnds() {
         earlierCommit = engine.bearings().commitIndex();
     }
 
-    void handOver(Optional<NodeId> to) {
-        ask(new Arrival.Transfer(to, this));
+    void handOver(NodeId to) {
+        ask(new Arrival.Transfer(Optional.of(to), this));
     }
 
     void propose(Command command) {
