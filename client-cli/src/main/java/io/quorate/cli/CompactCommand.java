@@ -53,9 +53,10 @@ final class CompactCommand extends InKeyspace {
     int run(KvClient client, Streams streams) throws IOException {
         if (revision < 1) throw usage("REVISION must be 1 or more, not " + revision);
         long deadline = System.nanoTime() + globals().timeout().toNanos();
-        CompactResult done = client.history().compact(revision);
+        KvClient there = namesKeyspace() ? inGroup(client) : inFirstGroup(client);
+        CompactResult done = there.history().compact(revision);
         long floor = done.compactedRevision();
-        KvClient there = client.inGroup(done.header().group());
+
         boolean isRemoved = waits && waitUntilRemoved(there, floor, deadline);
         if (wantsJson()) {
             var json = new Json().object().field("compacted_revision", floor);
@@ -73,6 +74,22 @@ final class CompactCommand extends InKeyspace {
                         "kvctl compact: the members have not deleted all old versions yet. They go"
                                 + " on by themselves.");
         return ExitCode.UNREACHABLE;
+    }
+
+    /** A compaction cannot be undone, so a default keyspace does not choose another group. */
+    private KvClient inFirstGroup(KvClient client) {
+        String keyspace = globals().keyspace();
+        try {
+            if (client.groups().of(keyspace) != Groups.FIRST) {
+                throw usage(
+                        "say which group is meant: --keyspace "
+                                + keyspace
+                                + ", or --keyspace default");
+            }
+        } catch (KvException why) {
+            if (why.reason().mayPass()) throw why;
+        }
+        return client.inGroup(Groups.FIRST);
     }
 
     private boolean waitUntilRemoved(KvClient client, long floor, long deadline) {

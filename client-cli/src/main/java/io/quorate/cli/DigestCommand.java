@@ -12,9 +12,11 @@ import io.quorate.client.core.Reason;
 import picocli.CommandLine.Command;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 @Command(
         name = "digest",
@@ -38,19 +40,30 @@ import java.util.Locale;
         })
 final class DigestCommand extends InKeyspace {
 
+    private static final List<Verdict> WORST_FIRST =
+            List.of(Verdict.DIVIDED, Verdict.UNSOUND, Verdict.OTHER, Verdict.ALIKE);
+
     @Override
     int run(KvClient client, Streams streams) throws IOException {
         var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
-        List<DigestComparison> groups = asked.stream().map(MemberChange::result).toList();
+        List<DigestComparison> groups =
+                asked.stream()
+                        .flatMap(each -> each.handle((told, _) -> Stream.ofNullable(told)).join())
+                        .sorted(
+                                Comparator.comparingInt(
+                                        each -> WORST_FIRST.indexOf(each.verdict())))
+                        .toList();
+        boolean areAlike = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
+        // A group that did not answer fails the command, but hides no difference in another one.
+        if (areAlike) asked.forEach(MemberChange::result);
         if (wantsJson()) streams.line(json(groups));
         else print(groups, streams);
-        boolean areAlike = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
         return areAlike ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
     /** A client for each group to check. */
     private List<KvClient> groups(KvClient client) {
-        if (!globals().keyspace().isEmpty()) return List.of(client);
+        if (namesKeyspace()) return List.of(inGroup(client));
         try {
             return client.groups().list().groups().stream()
                     .map(group -> client.inGroup(group.number()))
@@ -66,7 +79,7 @@ final class DigestCommand extends InKeyspace {
             DigestComparison each = groups.get(i);
             int group = each.header().group();
             if (i > 0) streams.line("");
-            if (group != Groups.FIRST) streams.line("group " + group);
+            if (group != Groups.FIRST || i > 0) streams.line("group " + group);
             table(each).print(streams);
             streams.line(sentence(each));
         }

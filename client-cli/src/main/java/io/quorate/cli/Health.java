@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.GroupStatus;
 import io.quorate.client.Groups;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -45,9 +46,17 @@ record Health(boolean serves, String leader, List<String> problems) {
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
             problem(member.id(), statuses, confirmed).ifPresent(problems::add);
         }
+        List<String> answering =
+                best.stream()
+                        .flatMap(status -> status.members().stream())
+                        .map(MemberStatus.Peer::id)
+                        .filter(
+                                id ->
+                                        statuses.stream()
+                                                .anyMatch(each -> each.header().node().equals(id)))
+                        .toList();
         for (GroupView group : GroupView.ask(client, roll)) {
-            if (group.number() == Groups.FIRST || group.hasLeader()) continue;
-            problems.add("group " + group.number() + " has no leader");
+            if (group.number() != Groups.FIRST) problems.addAll(problems(group, answering));
         }
         return new Health(serves, leader, List.copyOf(problems));
     }
@@ -67,12 +76,32 @@ record Health(boolean serves, String leader, List<String> problems) {
         Optional<MemberStatus> own =
                 statuses.stream().filter(each -> each.header().node().equals(id)).findFirst();
         if (own.isEmpty()) return Optional.of(id + " does not answer");
-        if (own.get().role() == MemberStatus.Role.MENDING) return Optional.of(id + " is mending");
-        if (own.get().leader().isEmpty()) return Optional.of(id + " knows no leader");
-        if (confirmed - own.get().header().revision() > LAG_REVISIONS_MAX) {
-            return Optional.of(id + " is catching up");
+        long lag = confirmed - own.get().header().revision();
+        return trouble(own.get().role(), own.get().leader(), lag).map(what -> id + what);
+    }
+
+    /** What is wrong in another group than 1, with the members that answer. */
+    static List<String> problems(GroupView group, List<String> members) {
+        String name = "group " + group.number();
+        if (!group.hasLeader()) return List.of(name + " has no leader");
+        List<String> problems = new ArrayList<>();
+        for (String id : members) {
+            GroupStatus own = group.byMember().get(id);
+            if (own == null) {
+                problems.add(id + " does not hold " + name + " yet");
+                continue;
+            }
+            trouble(own.role(), own.leader(), group.best().revision() - own.revision())
+                    .ifPresent(what -> problems.add(id + what + " in " + name));
         }
-        return Optional.empty();
+        return problems;
+    }
+
+    private static Optional<String> trouble(
+            MemberStatus.Role role, String leader, long lagRevisions) {
+        if (role == MemberStatus.Role.MENDING) return Optional.of(" is mending");
+        if (leader.isEmpty()) return Optional.of(" knows no leader");
+        return lagRevisions > LAG_REVISIONS_MAX ? Optional.of(" is catching up") : Optional.empty();
     }
 
     /** What scripts compare. */

@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.quorate.client.KvClient;
+
 import java.util.Set;
 
 /** A subcommand that works in the keyspace that {@code --keyspace} names, or in its group. */
@@ -8,5 +10,15 @@ abstract class InKeyspace extends Subcommand {
     @Override
     public Set<SharedOption> uses() {
         return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    /** Whether the command line names the keyspace, and not only a variable or a context. */
+    final boolean namesKeyspace() {
+        return isGiven("--keyspace");
+    }
+
+    /** The client for the keyspace's group. A mistyped name must not lead to group 1. */
+    final KvClient inGroup(KvClient client) {
+        return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;
     }
 }

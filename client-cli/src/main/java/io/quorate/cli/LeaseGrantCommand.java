@@ -32,7 +32,7 @@ final class LeaseGrantCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        LeaseResult lease = client.leases().grant(id, ttl);
+        LeaseResult lease = inGroup(client).leases().grant(id, ttl);
         streams.line(wantsJson() ? LeaseAnswers.json(lease) : Long.toString(lease.lease()));
         return ExitCode.DONE;
     }

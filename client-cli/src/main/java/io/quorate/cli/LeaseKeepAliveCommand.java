@@ -42,7 +42,7 @@ final class LeaseKeepAliveCommand extends InKeyspace {
         var ended = new CountDownLatch(1);
         interruption().endBy(ended::countDown);
         long lastsUntil = System.nanoTime();
-        Leases leases = client.leases();
+        Leases leases = inGroup(client).leases();
         while (true) {
             Duration pause = AGAIN;
             long sentNanos = System.nanoTime();

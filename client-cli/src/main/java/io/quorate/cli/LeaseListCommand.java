@@ -14,7 +14,7 @@ final class LeaseListCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        for (long lease : client.leases().list().leases()) {
+        for (long lease : inGroup(client).leases().list().leases()) {
             streams.line(
                     wantsJson()
                             ? new Json().object().field("lease", lease).end().toString()

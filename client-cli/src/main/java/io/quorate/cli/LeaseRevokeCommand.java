@@ -19,7 +19,7 @@ final class LeaseRevokeCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        DeleteResult revoked = client.leases().revoke(id);
+        DeleteResult revoked = inGroup(client).leases().revoke(id);
         if (wantsJson()) {
             var json = new Json().object().field("lease", id).field("deleted", revoked.count());
             streams.line(json.header(revoked.header()).end().toString());

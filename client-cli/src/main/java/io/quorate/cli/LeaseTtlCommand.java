@@ -19,7 +19,7 @@ final class LeaseTtlCommand extends InKeyspace {
 
     @Override
     int run(KvClient client, Streams streams) throws IOException {
-        LeaseResult lease = client.leases().timeToLive(id);
+        LeaseResult lease = inGroup(client).leases().timeToLive(id);
         streams.line(wantsJson() ? LeaseAnswers.json(lease) : LeaseAnswers.words(lease));
         return ExitCode.DONE;
     }

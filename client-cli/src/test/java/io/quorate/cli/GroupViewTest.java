@@ -65,4 +65,21 @@ final class GroupViewTest {
         assertEquals(
                 List.of(3, 2, 1, 4), top.outstanding().stream().map(GroupView::number).toList());
     }
+
+    @Test
+    void healthNamesEachMemberThatAGroupCannotCountOn() {
+        GroupView view =
+                GroupView.of(
+                                List.of(
+                                        at("n1", group(2, "n1", 4, 20_000)),
+                                        at("n2", group(2, "", 4, 20_000)),
+                                        at("n3", group(2, "n1", 4, 16))))
+                        .getFirst();
+        assertEquals(
+                List.of(
+                        "n2 knows no leader in group 2",
+                        "n3 is catching up in group 2",
+                        "n4 does not hold group 2 yet"),
+                Health.problems(view, List.of("n1", "n2", "n3", "n4")));
+    }
 }

@@ -13,6 +13,7 @@ import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.HeldLease;
 import io.quorate.client.HeldLock;
+import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Leadership;
 import io.quorate.client.NotDoneException;
@@ -216,6 +217,17 @@ class GroupClientIT {
     }
 
     @Test
+    void leasesOfGroupOneOutliveAKeyspaceAndDoNotHideThoseOfTheNext() {
+        KvClient moved = client.keyspace("moved");
+        moved.leases().revoke(client.leases().grant(HOUR).lease());
+        client.keyspaces().create("moved", KeyspaceLimits.NONE);
+        admin.keyspaces().delete("moved");
+        long lease = OwnGroup.create(admin, "moved").leases().grant(HOUR).lease();
+        assertEquals(HOUR, moved.leases().keep(lease).ttl());
+        admin.keyspaces().delete("moved");
+    }
+
+    @Test
     void leasesAndFencesCountOnlyInTheirGroup() {
         try (HeldLease lease = client.leases().hold(HOUR);
                 Leadership won = orders.elections().campaign(VALUE, VALUE)) {
@@ -291,6 +303,9 @@ class GroupClientIT {
         assertShows("^" + lease + "$", "lease list --keyspace orders");
         assertShows("1 keys removed", "lease revoke --keyspace orders " + lease);
         long revision = orders.get(KEY).header().revision();
+        kvctl(2, "compact " + revision, "orders");
+        kvctl(0, "lease list", "nowhere");
+        kvctl(1, "lease list --keyspace nowhere");
         assertShows("in group 2, and removed", "compact --physical --keyspace orders " + revision);
         String member = cluster.nodes().getFirst().clientAddress();
         assertEquals(revision, client.inGroup(ORDERS).statusAsync(member).join().removedRevision());
@@ -317,11 +332,22 @@ class GroupClientIT {
                 command + ":\n" + shown);
     }
 
-    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
     private String kvctl(int code, String command) {
+        return kvctl(code, command, "");
+    }
+
+    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
+    private String kvctl(int code, String command, String defaultKeyspace) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
-        var environment = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "60s");
+        var environment =
+                Map.of(
+                        "KVCTL_ENDPOINTS",
+                        cluster.endpoints(),
+                        "KVCTL_TIMEOUT",
+                        "60s",
+                        "KVCTL_KEYSPACE",
+                        defaultKeyspace);
         var streams =
                 new Streams(
                         InputStream.nullInputStream(),

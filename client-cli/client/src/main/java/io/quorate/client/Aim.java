@@ -15,5 +15,7 @@ enum Aim {
      */
     KNOWN,
     /** The client looks the group up anew, because the request would do harm in a wrong one. */
-    CONFIRMED
+    CONFIRMED,
+    /** As {@link #CONFIRMED}, and group 1 does not stand in if there is no such keyspace. */
+    EXISTING
 }

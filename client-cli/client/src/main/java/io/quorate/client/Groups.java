@@ -34,7 +34,7 @@ public final class Groups {
     public int of(String keyspace) {
         Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
         var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
-        return client.with(options).reach(Aim.CONFIRMED, Optional.empty());
+        return client.with(options).reach(Aim.EXISTING, Optional.empty());
     }
 
     /**

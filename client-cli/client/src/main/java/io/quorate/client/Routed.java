@@ -85,14 +85,15 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
                     !core.isBatchingWorthwhile()
                             && core.routes().known(options.keyspace()).isEmpty();
             case BY_DIRECTORY -> true;
-            case KNOWN, CONFIRMED -> false;
+            case KNOWN, CONFIRMED, EXISTING -> false;
         };
     }
 
     private void find() {
         Routes routes = core.routes();
         String keyspace = options.keyspace();
-        await(aim == Aim.CONFIRMED ? routes.confirmed(keyspace) : routes.of(keyspace), this::enter);
+        boolean asksAnew = aim == Aim.CONFIRMED || aim == Aim.EXISTING;
+        await(asksAnew ? routes.confirmed(keyspace) : routes.of(keyspace), this::enter);
     }
 
     private void enter(int number) {
@@ -123,7 +124,18 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
 
     /** Without a group the lookup has failed, and with one the registration. */
     private void unanswered(KvException why) {
-        if (group == null || !movesOn(why)) failed.accept(why);
+        if (group == null && firstGroupStandsIn(why)) enter(Groups.FIRST);
+        else if (group == null || !movesOn(why)) failed.accept(why);
+    }
+
+    /**
+     * A keyspace of group 1 shares its leases and history with others, so they outlive it. Those of
+     * a group that has ended must not be looked for there.
+     */
+    private boolean firstGroupStandsIn(KvException why) {
+        boolean isMissing =
+                why.reason() == Reason.KEYSPACE_NOT_FOUND || why.reason() == Reason.INVALID;
+        return isMissing && aim != Aim.EXISTING && !core.routes().hadOwnGroup(options.keyspace());
     }
 
     private void leave() {
@@ -140,11 +152,18 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
 
     @Override
     public boolean movesOn(KvException why) {
-        if (why.reason() != Reason.KEYSPACE_NOT_FOUND || options.group().isPresent()) return false;
+        if (options.group().isPresent()) return false;
         int asked = group.number();
+        boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
+        // A request for a lease names no keyspace, so group 1 cannot say that the route is old.
+        boolean mayBeOld =
+                asked == Groups.FIRST && aim == Aim.KNOWN && why.reason() == Reason.LEASE_NOT_FOUND;
+        if (!isMissing && !mayBeOld) return false;
         core.routes().forget(options.keyspace(), asked);
         boolean isNowhere =
-                asked == Groups.FIRST && core.routes().known(options.keyspace()).isEmpty();
+                isMissing
+                        && asked == Groups.FIRST
+                        && core.routes().known(options.keyspace()).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
         refusals.put(asked, why);

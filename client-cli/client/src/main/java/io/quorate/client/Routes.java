@@ -6,9 +6,11 @@ import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.KeyspaceRoute;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The groups that a client has met, and which keyspace lives in which. Owned by the event loop. */
@@ -21,6 +23,7 @@ final class Routes {
     private final Group first;
     private final Map<Integer, Group> others = new HashMap<>();
     private final Map<String, Inquiry<Integer>> keyspaces = new HashMap<>();
+    private final Set<String> ofEndedGroups = new HashSet<>();
     private long clusterId;
     private long turns;
 
@@ -87,6 +90,7 @@ final class Routes {
         if (isReplaced || keyspaces.size() + others.size() > REMEMBERED_MAX) {
             keyspaces.clear();
             others.clear();
+            ofEndedGroups.clear();
         }
     }
 
@@ -105,6 +109,13 @@ final class Routes {
     /** A group does not hold a keyspace. */
     void forget(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).forget();
+        if (group != Groups.FIRST) ofEndedGroups.add(keyspace);
+    }
+
+    /** Whether this client has known a keyspace of this name outside group 1. */
+    boolean hadOwnGroup(String keyspace) {
+        return ofEndedGroups.contains(keyspace)
+                || known(keyspace).orElse(Groups.FIRST) != Groups.FIRST;
     }
 
     void close() {
