@@ -174,6 +174,7 @@ final class VerifyCommand extends InKeyspace {
         }
         List<String> names = keyspaces.of(this);
         if (overloads && names.size() > 1) throw usage("--overload takes one keyspace");
+        if (keyspaces.areNamed()) names.forEach(client.keyspaces()::describe);
         if (history.isPresent()) {
             for (String name : names) make(historyOf(name));
         }

@@ -291,7 +291,7 @@ class GroupClientIT {
         kvctl(1, "keyspace create x --group new --engine none");
         kvctl(2, "keyspace create x --group 2");
         kvctl(2, "keyspace create x --engine raft");
-        kvctl(1, "verify --keyspaces orders,nowhere --seconds 3600");
+        kvctl(1, "verify --keyspaces orders,nowhere --seconds 1");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorate.client.core.Floors.Place;
 import org.junit.jupiter.api.Test;
 
 import java.util.Base64;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -81,5 +82,18 @@ final class TokenTest {
     void mergingTakesTheGreaterOfEveryTwo() {
         assertEquals(token(7, 0, 8, 9), TOKEN.merge(token(7, 0, 8, 2)));
         assertThrows(IllegalArgumentException.class, () -> TOKEN.merge(token(8, 0, 1, 1)));
+    }
+
+    @Test
+    void aTokenOfAnotherGroupHasItsOwnFloorAndPrefix() {
+        Token token =
+                Token.of(
+                        Floors.NONE
+                                .afterWrite(new Place(1, 0, 9))
+                                .afterWrite(new Place(1, 0, 5, 2)));
+        assertEquals("q2.", token.toString().substring(0, 3));
+        assertEquals(
+                Map.of(1, new Floors.Floor(0, 9), 2, new Floors.Floor(0, 5)),
+                Token.parse(token.toString()).floors().groups());
     }
 }
