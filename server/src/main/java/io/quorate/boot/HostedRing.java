@@ -87,6 +87,7 @@ final class HostedRing implements Hosted {
                         recovered,
                         ports,
                         RingLimits.defaults(),
+                        node.budgets().rings().another(),
                         new SecureRandom().nextLong());
         this.served =
                 new ServedRing(
@@ -119,6 +120,7 @@ final class HostedRing implements Hosted {
         node.servers().drop(id);
         node.loop().residents().moveOut(id);
         node.steward().rings().forget(id);
+        node.peers().forget(id);
         node.figures().forget(id);
     }
 

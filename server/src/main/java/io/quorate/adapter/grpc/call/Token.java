@@ -170,18 +170,23 @@ public final class Token {
         if ((written > 0 && asks(guarantees, SessionGuarantee.MONOTONIC_WRITES))
                 || (read > 0 && asks(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
             throw Failures.unsupported(
-                    "nothing orders writes between a quorum keyspace and another keyspace: use a session for each, or ask only for read-your-writes and monotonic-reads; not done");
+                    "nothing orders writes between a quorum keyspace and another"
+                            + " keyspace: use a session for each, or ask only for"
+                            + " read-your-writes and monotonic-reads; not done");
         }
     }
 
     /** Whether the session has used a group with a higher number. */
     public boolean goesBeyond(GroupId last) {
-        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value());
+        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
+                || floors.getRingsList().stream().anyMatch(used -> used.getGroup() > last.value());
     }
 
     /** Whether the session has read and written nothing yet, so that it accepts any state. */
     public boolean isNew() {
-        return floors.getGroupsCount() == 0 && floors.getEpoch() == 0;
+        return floors.getGroupsCount() == 0
+                && floors.getRingsCount() == 0
+                && floors.getEpoch() == 0;
     }
 
     /** The session's token after this read. */
