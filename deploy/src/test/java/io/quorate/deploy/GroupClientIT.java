@@ -73,12 +73,20 @@ class GroupClientIT {
     void start() {
         cluster = LocalCluster.started("group-client", 3);
         admin = PatientClient.of(cluster.endpoints());
-        KvClient made = OwnGroup.create(admin, "orders").exactlyOnce();
-        KvdProcess first = cluster.awaitLeader();
-        first.await(
-                Duration.ofSeconds(60),
-                "has handed group 2 over",
-                () -> !made.put(KEY, VALUE).header().node().equals(first.id()));
+        OwnGroup.create(admin, "orders");
+        cluster.awaitLeader()
+                .await(Duration.ofMinutes(1), "sees two leaders", this::areLeadersApart);
+    }
+
+    /** If one member leads both groups, this asks it to hand the second one over. */
+    private boolean areLeadersApart() {
+        if (!leaderOf("orders").equals(leaderOf("default"))) return true;
+        admin.inGroup(ORDERS).cluster().transferLeadership("").exceptionally(_ -> null).join();
+        return false;
+    }
+
+    private String leaderOf(String keyspace) {
+        return admin.keyspace(keyspace).exactlyOnce().put(KEY, VALUE).header().node();
     }
 
     @BeforeEach
@@ -271,8 +279,7 @@ class GroupClientIT {
                     command + (command.startsWith("top") ? " --count 1" : "") + " -o json");
         }
         var others = new ArrayList<>(List.of("n1", "n2", "n3"));
-        others.remove(cluster.awaitLeader().id());
-        others.remove(orders.put(KEY, VALUE).header().node());
+        others.removeAll(List.of(leaderOf("default"), leaderOf("orders")));
         String next = others.getFirst();
         assertShows("^" + next + " leads", "group transfer-leader orders " + next);
         assertShows("^" + next + " +leader ", "group describe orders");
