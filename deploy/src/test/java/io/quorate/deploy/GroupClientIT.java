@@ -13,6 +13,7 @@ import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.HeldLease;
 import io.quorate.client.HeldLock;
+import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Leadership;
 import io.quorate.client.NotDoneException;
@@ -72,12 +73,20 @@ class GroupClientIT {
     void start() {
         cluster = LocalCluster.started("group-client", 3);
         admin = PatientClient.of(cluster.endpoints());
-        KvClient made = OwnGroup.create(admin, "orders").exactlyOnce();
-        KvdProcess first = cluster.awaitLeader();
-        first.await(
-                Duration.ofSeconds(60),
-                "has handed group 2 over",
-                () -> !made.put(KEY, VALUE).header().node().equals(first.id()));
+        OwnGroup.create(admin, "orders");
+        cluster.awaitLeader()
+                .await(Duration.ofMinutes(1), "sees two leaders", this::areLeadersApart);
+    }
+
+    /** If one member leads both groups, this asks it to hand the second one over. */
+    private boolean areLeadersApart() {
+        if (!leaderOf("orders").equals(leaderOf("default"))) return true;
+        admin.inGroup(ORDERS).cluster().transferLeadership("").exceptionally(_ -> null).join();
+        return false;
+    }
+
+    private String leaderOf(String keyspace) {
+        return admin.keyspace(keyspace).exactlyOnce().put(KEY, VALUE).header().node();
     }
 
     @BeforeEach
@@ -216,6 +225,17 @@ class GroupClientIT {
     }
 
     @Test
+    void leasesOfGroupOneOutliveAKeyspaceAndDoNotHideThoseOfTheNext() {
+        KvClient moved = client.keyspace("moved");
+        moved.leases().revoke(client.leases().grant(HOUR).lease());
+        client.keyspaces().create("moved", KeyspaceLimits.NONE);
+        admin.keyspaces().delete("moved");
+        long lease = OwnGroup.create(admin, "moved").leases().grant(HOUR).lease();
+        assertEquals(HOUR, moved.leases().keep(lease).ttl());
+        admin.keyspaces().delete("moved");
+    }
+
+    @Test
     void leasesAndFencesCountOnlyInTheirGroup() {
         try (HeldLease lease = client.leases().hold(HOUR);
                 Leadership won = orders.elections().campaign(VALUE, VALUE)) {
@@ -259,8 +279,7 @@ class GroupClientIT {
                     command + (command.startsWith("top") ? " --count 1" : "") + " -o json");
         }
         var others = new ArrayList<>(List.of("n1", "n2", "n3"));
-        others.remove(cluster.awaitLeader().id());
-        others.remove(orders.put(KEY, VALUE).header().node());
+        others.removeAll(List.of(leaderOf("default"), leaderOf("orders")));
         String next = others.getFirst();
         assertShows("^" + next + " leads", "group transfer-leader orders " + next);
         assertShows("^" + next + " +leader ", "group describe orders");
@@ -279,7 +298,7 @@ class GroupClientIT {
         kvctl(1, "keyspace create x --group new --engine none");
         kvctl(2, "keyspace create x --group 2");
         kvctl(2, "keyspace create x --engine raft");
-        kvctl(1, "verify --keyspaces orders,nowhere --seconds 3600");
+        kvctl(1, "verify --keyspaces orders,nowhere --seconds 1");
     }
 
     @Test
@@ -291,6 +310,9 @@ class GroupClientIT {
         assertShows("^" + lease + "$", "lease list --keyspace orders");
         assertShows("1 keys removed", "lease revoke --keyspace orders " + lease);
         long revision = orders.get(KEY).header().revision();
+        kvctl(2, "compact " + revision, "orders");
+        kvctl(0, "lease list", "nowhere");
+        kvctl(1, "lease list --keyspace nowhere");
         assertShows("in group 2, and removed", "compact --physical --keyspace orders " + revision);
         String member = cluster.nodes().getFirst().clientAddress();
         assertEquals(revision, client.inGroup(ORDERS).statusAsync(member).join().removedRevision());
@@ -317,11 +339,22 @@ class GroupClientIT {
                 command + ":\n" + shown);
     }
 
-    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
     private String kvctl(int code, String command) {
+        return kvctl(code, command, "");
+    }
+
+    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
+    private String kvctl(int code, String command, String defaultKeyspace) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
-        var environment = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "60s");
+        var environment =
+                Map.of(
+                        "KVCTL_ENDPOINTS",
+                        cluster.endpoints(),
+                        "KVCTL_TIMEOUT",
+                        "60s",
+                        "KVCTL_KEYSPACE",
+                        defaultKeyspace);
         var streams =
                 new Streams(
                         InputStream.nullInputStream(),
