@@ -58,7 +58,8 @@ class ConsoleWritesIT {
 
     private static void replacesAValueOfAQuorumKeyspace(LocalCluster cluster, Chromium browser) {
         cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
-        cluster.kvctl(0, "put", "--keyspace", "carts", "--w", "3", "k", "milk");
+        browser.await("document.querySelectorAll('#rings .good').length === 3");
+        cluster.kvctl(0, "put", "--keyspace", "carts", "k", "milk");
         browser.evaluate("document.getElementById('search').requestSubmit()");
         browser.await(keyspace("carts") + " !== null");
         browser.evaluate(keyspace("carts") + ".click()");
