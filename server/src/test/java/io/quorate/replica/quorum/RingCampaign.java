@@ -26,7 +26,9 @@ final class RingCampaign {
     private static final int FAILURES_MAX = 10;
 
     static String replay(long seed) {
-        return "again: mvn -pl server -am test -Dtest=RingCampaign -Dsurefire.failIfNoSpecifiedTests=false -Dquorum.trace=true -Dquorum.seeds=1 -Dquorum.firstSeed="
+        return "again: mvn -pl server -am test -Dtest=RingCampaign"
+                + " -Dsurefire.failIfNoSpecifiedTests=false"
+                + " -Dquorum.trace=true -Dquorum.seeds=1 -Dquorum.firstSeed="
                 + seed;
     }
 
