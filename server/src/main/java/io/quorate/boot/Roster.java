@@ -88,7 +88,7 @@ record Roster(Directory directory, long epoch) {
                 dataDir,
                 "its file '"
                         + FILE
-                        + "' is damaged, missing or too old, and without it kvd cannot tell in which"
-                        + " groups this node has voted");
+                        + "' is damaged, missing or too old, and without it kvd cannot tell"
+                        + " in which groups this node has voted");
     }
 }

@@ -121,7 +121,7 @@ final class Laws {
                                         "io.quorate.core.command..", "io.quorate.core.store.."),
                         ReadsCommands.class),
                 Law.of(
-                        "the store, commands, the directory and the state each know only those before",
+                        "store, commands, directory and state each know only those before",
                         inOrder(
                                 "io.quorate.core.",
                                 "store..",

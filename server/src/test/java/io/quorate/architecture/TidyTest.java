@@ -71,7 +71,7 @@ class TidyTest {
 
     /** Where a thread ends, and so where the last failure is written down. */
     private static final String THREAD_ENDS =
-            "/adapter/(loop|file)/|/architecture/|/boot/Main\\.java$|/boot/Node\\.java$";
+            "/adapter/(loop|file)/|/architecture/|/boot/(Main|Node|Hosting)\\.java$";
 
     static Stream<Rule> rules() {
         return Stream.of(

@@ -51,7 +51,8 @@ final class Homes {
             throw Failures.unsupported(
                     "this needs cluster version "
                             + ClusterVersion.WITH_GROUPS
-                            + ", which comes when all members are upgraded and connected; not done");
+                            + ", which comes when all members are upgraded and connected;"
+                            + " not done");
         }
         Members members = group.bearings().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
