@@ -59,11 +59,14 @@ final class HostedGroup implements Hosted {
 
         this.stores = storage.stores();
         this.shares = node.budgets().shares().another();
+        NodeId self = node.config().id();
+        KvdConfig.Consensus consensus = node.config().consensus().of(id);
         this.engine =
                 switch (kind) {
-                    case RAFT -> RaftParts.engine(node.config(), storage.recovered(), shares.log());
+                    case RAFT ->
+                            RaftParts.engine(self, consensus, storage.recovered(), shares.log());
                     case PAXOS ->
-                            PaxosParts.engine(node.config(), storage.recovered(), shares.log());
+                            PaxosParts.engine(self, consensus, storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
@@ -92,13 +95,7 @@ final class HostedGroup implements Hosted {
                         watches);
         this.replica =
                 new Replica(
-                        node.config().id(),
-                        id,
-                        engine,
-                        state,
-                        ports,
-                        node.budgets().limits(),
-                        shares.rates());
+                        self, id, engine, state, ports, node.budgets().limits(), shares.rates());
         this.status = new Glimpse<>(node.eventLoop(), replica::status);
         this.served =
                 new ServedGroup(

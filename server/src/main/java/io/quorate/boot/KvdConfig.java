@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryKeep;
 
@@ -92,7 +93,27 @@ public record KvdConfig(
             EngineKind engine,
             Duration electionTimeout,
             LeaderLease leaderLease,
-            Duration heartbeat) {}
+            Duration heartbeat) {
+
+        /**
+         * The least election timeout of the other groups than 1. With less, a busy node cannot hold
+         * the elections of a hundred groups in time, and each one that fails makes more work.
+         */
+        private static final Duration AMONG_MANY_MIN = Duration.ofSeconds(1);
+
+        /**
+         * The times of a group. They are whole multiples, so that heartbeats still leave together.
+         */
+        Consensus of(GroupId group) {
+            if (group.isFirst()) return this;
+            long times = Math.ceilDiv(AMONG_MANY_MIN.toNanos(), electionTimeout.toNanos());
+            return new Consensus(
+                    engine,
+                    electionTimeout.multipliedBy(times),
+                    leaderLease,
+                    heartbeat.multipliedBy(times));
+        }
+    }
 
     /**
      * How much this node keeps, and how fast it reads and sends its state.

@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.adapter.grpc.paxos.PaxosCodec;
 import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Recovered;
@@ -16,17 +17,18 @@ final class PaxosParts {
 
     private PaxosParts() {}
 
-    static Engine engine(KvdConfig config, Recovered recovered, LogMemory memory) {
-        long timeout = config.consensus().electionTimeout().toNanos();
-        long heartbeat = config.consensus().heartbeat().toNanos();
+    static Engine engine(
+            NodeId self, KvdConfig.Consensus config, Recovered recovered, LogMemory memory) {
+        long timeout = config.electionTimeout().toNanos();
+        long heartbeat = config.heartbeat().toNanos();
         long lease =
-                switch (config.consensus().leaderLease()) {
+                switch (config.leaderLease()) {
                     case ON -> timeout;
                     case OFF -> 0;
                 };
         var paxos = new PaxosConfig(timeout, heartbeat, lease, PaxosConfig.Bounds.DEFAULTS);
         var random = new SplittableRandom(new SecureRandom().nextLong());
-        return new PaxosEngine(paxos, config.id(), recovered, random, memory);
+        return new PaxosEngine(paxos, self, recovered, random, memory);
     }
 
     static PeerCodec codec(PeerCodec others) {

@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Recovered;
@@ -17,23 +18,22 @@ final class RaftParts {
 
     private RaftParts() {}
 
-    static Engine engine(KvdConfig config, Recovered recovered, LogMemory memory) {
+    static Engine engine(
+            NodeId self, KvdConfig.Consensus config, Recovered recovered, LogMemory memory) {
         // If members drew the same timeouts, every election would split the votes.
         var random = new SplittableRandom(new SecureRandom().nextLong());
-        return new RaftEngine(raftConfig(config), config.id(), recovered, random, memory);
+        return new RaftEngine(raftConfig(config), self, recovered, random, memory);
     }
 
     static PeerCodec codec() {
         return new RaftCodec();
     }
 
-    private static RaftConfig raftConfig(KvdConfig config) {
+    private static RaftConfig raftConfig(KvdConfig.Consensus config) {
         return RaftConfig.defaults()
-                .withTimes(
-                        config.consensus().electionTimeout().toNanos(),
-                        config.consensus().heartbeat().toNanos())
+                .withTimes(config.electionTimeout().toNanos(), config.heartbeat().toNanos())
                 .with(
-                        switch (config.consensus().leaderLease()) {
+                        switch (config.leaderLease()) {
                             case ON -> ReadLease.ON;
                             case OFF -> ReadLease.OFF;
                         });
