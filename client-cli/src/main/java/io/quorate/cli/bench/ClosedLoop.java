@@ -86,9 +86,10 @@ public final class ClosedLoop {
      * @param nanos how long it measures
      */
     public Report run(long warmUpNanos, long nanos) throws InterruptedException {
+        if (warmUpNanos == 0) target.execute(() -> begin(Phase.MEASURING));
         target.execute(this::startClients);
         boolean early = stopped.await(warmUpNanos, TimeUnit.NANOSECONDS);
-        target.execute(() -> begin(Phase.MEASURING));
+        if (warmUpNanos > 0) target.execute(() -> begin(Phase.MEASURING));
         if (!early) stopped.await(nanos, TimeUnit.NANOSECONDS);
         target.execute(() -> begin(Phase.ENDING));
         ended.await();
