@@ -65,7 +65,7 @@ class PitfallsTest {
         List<Long> open = new ArrayList<>();
         rows.forEach(
                 (number, held) -> {
-                    if (names(held).isEmpty() && !held.startsWith("later: ")) open.add(number);
+                    if (names(held).isEmpty()) open.add(number);
                 });
         assertEquals(List.of(), open);
     }

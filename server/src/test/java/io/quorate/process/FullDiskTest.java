@@ -70,14 +70,15 @@ class FullDiskTest {
                                 "8MiB");
                 var caller = new Crowd(server.clientAddress(), 1)) {
             long puts = 0;
-            while (!caller.ends().containsKey("NO_SPACE")) {
-                call(server, caller, put(puts++));
+            // A flush that is under way at the first refusal may give room back.
+            while (isDone(server, caller, put(puts++))
+                    || server.metric("quorate_disk_wal_full") == 0) {
                 assertTrue(puts < 400, () -> caller.ends() + "");
             }
-            assertEquals(puts - 1, caller.done(), "each of the others is done");
-            assertEquals(1, server.metric("quorate_disk_wal_full"));
+            long done = caller.done();
+            assertEquals(puts - done, caller.ends().get("NO_SPACE").get(), "the only refusal");
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
-            assertEquals(puts + 9, caller.done(), "reads go on");
+            assertEquals(done + 10, caller.done(), "reads go on");
 
             var commands = COMMANDS.matcher(Files.readString(PAGE));
             assertTrue(commands.find());
