@@ -28,7 +28,7 @@ import java.util.stream.Stream;
             "digests mean equal states.",
             "",
             "The cluster replaces the state of a member that differs from the majority. If no",
-            "majority agrees, the cluster refuses writes until you choose a state, with 'kvctl",
+            "majority agrees, its group refuses writes until you choose a state, with 'kvctl",
             "transfer-leader' and 'kvctl member'. The exit code is 1 if a member differs or has",
             "found damaged data.",
             "",

@@ -37,7 +37,7 @@ import java.util.Optional;
         footer = {
             "",
             "A key has 1 to 8192 bytes, and a value 0 to 1048576. Both can have any bytes. After",
-            "exit code 0, the value is on the disks of a majority of the members.",
+            "exit code 0, the value is on the disks of a write quorum: by default a majority.",
             "",
             "If --if-absent or --if-revision does not hold, nothing is stored, and the exit code",
             "is 6.",

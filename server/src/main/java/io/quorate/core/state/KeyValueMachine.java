@@ -64,9 +64,9 @@ public final class KeyValueMachine {
     /** All tables, in the order in which they write: the digest counts the rows of the others. */
     private List<StateTable> tables = List.of();
 
-    /** Creates a machine that continues from the store's state. */
+    /** Creates a machine that continues from the store's state, with a cache of 256 KiB. */
     public KeyValueMachine(Store store) {
-        this(store, LatestCache.BYTES_DEFAULT);
+        this(store, 256 << 10);
     }
 
     /** The same, with a limit on the cache of latest versions, in bytes. */

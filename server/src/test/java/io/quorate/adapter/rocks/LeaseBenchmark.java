@@ -7,6 +7,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.LatestCache;
 import io.quorate.core.store.Store;
 
 import java.lang.management.ManagementFactory;
@@ -31,7 +32,7 @@ final class LeaseBenchmark {
     private long spentNanos;
 
     private LeaseBenchmark(Store store) {
-        state = new KeyValueMachine(store);
+        state = new KeyValueMachine(store, LatestCache.BYTES_DEFAULT);
     }
 
     public static void main(String[] args) throws CannotOpen {

@@ -177,6 +177,7 @@ class TimeToLiveTest {
         StoreBatch loss = store.batch();
         loss.delete(Family.META, attached);
         assertTrue(store.write(loss));
+        machine.moveTo(store); // As after a start, no cache knows the key.
         apply(new Command.Clock(TTL));
         assertEquals(List.of(), machine.leases());
         assertEquals(List.of("a"), keys());
