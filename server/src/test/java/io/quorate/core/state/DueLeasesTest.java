@@ -31,7 +31,7 @@ class DueLeasesTest {
     private static final int LOCK = 77;
 
     private final MemoryStore store = new MemoryStore();
-    private KeyValueMachine machine = new KeyValueMachine(store);
+    private KeyValueMachine machine = new KeyValueMachine(store, LatestCache.BYTES_DEFAULT);
 
     /** Each key takes two steps of what an entry may do: its lease, and itself. */
     @Test
@@ -56,7 +56,7 @@ class DueLeasesTest {
         var metered = new MeteredStore();
         List<Digest> digests = new ArrayList<>();
         for (Store under : List.of(metered, store)) {
-            machine = new KeyValueMachine(under);
+            machine = new KeyValueMachine(under, LatestCache.BYTES_DEFAULT);
             apply(new Command.EndDue(1));
             apply(IntStream.range(0, 500).mapToObj(i -> put("k" + i % 400, 2 * TTL - i)).toList());
             if (under == store) machine.moveTo(store);
@@ -107,7 +107,7 @@ class DueLeasesTest {
         assertEquals(
                 new Outcome.Refused(new Objection.UnknownLease(1)),
                 apply(new Command.KeepLease(1)));
-        machine = new KeyValueMachine(store);
+        machine = new KeyValueMachine(store, LatestCache.BYTES_DEFAULT);
         for (int i = 0; i < 2; i++) apply(new Command.EndDue(3 * TTL));
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         assertTrue(machine.get(1, Bytes.utf8("k1")).isEmpty());
