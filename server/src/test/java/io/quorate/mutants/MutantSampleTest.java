@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A few planted bugs in every build, drawn from the commit, so that a build run again plants the
- * same. Taken from those that a test found, or few seeds, when all were planted last.
+ * A few planted bugs in every build, drawn from the server's committed sources, so that a build run
+ * again plants the same. Taken from those that a test found, or few seeds, when all were planted
+ * last.
  */
 class MutantSampleTest {
 
@@ -32,7 +33,7 @@ class MutantSampleTest {
     @Test
     void someOfThePlantedBugsAreFound() throws Exception {
         List<Mutant> quick = quicklyFound();
-        Collections.shuffle(quick, new Random(commit()));
+        Collections.shuffle(quick, new Random(sources()));
         for (Mutant mutant : quick.subList(0, Math.min(SAMPLE, quick.size()))) {
             Verdict verdict = new Trial(mutant, directory, EFFORT).run();
             System.out.println("planted " + mutant.name() + ": " + verdict);
@@ -57,10 +58,10 @@ class MutantSampleTest {
                         && seeds <= SEEDS_MAX_THEN;
     }
 
-    /** A number that is the same for one commit; 0 in a tree without history. */
-    private static long commit() throws IOException, InterruptedException {
+    /** A number that is the same for the same sources; 0 in a tree without history. */
+    private static long sources() throws IOException, InterruptedException {
         Process git =
-                new ProcessBuilder("git", "rev-parse", "HEAD")
+                new ProcessBuilder("git", "rev-parse", "HEAD:server")
                         .directory(Mutant.TREE.toFile())
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();

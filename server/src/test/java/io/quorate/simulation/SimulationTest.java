@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The simulator in every build: seeds derived from the commit, so that a build run again repeats
- * them and another commit has others. A second process repeats some, and must agree on every event.
+ * The simulator in every build: seeds derived from the server's committed sources, so that a build
+ * run again repeats them and each change of the server has others. A second process repeats some,
+ * and must agree on every event.
  */
 final class SimulationTest {
 
@@ -98,10 +99,10 @@ final class SimulationTest {
                 .start();
     }
 
-    /** The first seed that this commit has. */
+    /** The first seed that these sources have. */
     private static long firstSeed() throws IOException, InterruptedException {
         Process git =
-                new ProcessBuilder("git", "rev-parse", "HEAD")
+                new ProcessBuilder("git", "rev-parse", "HEAD:server")
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         var said = new String(git.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -150,7 +150,6 @@ final class Execution {
      */
     private boolean release(StoredAttachments attached, long lease, long[] count) {
         boolean[] all = {true};
-
         leases.visit(
                 attached,
                 lease,

@@ -52,7 +52,6 @@ public final class KeyspaceTable implements StateTable {
 
     /** Creates the table of a store. The digest counts the rows that the table changes. */
     KeyspaceTable(Store store, LiveDigest digest) {
-
         this.digest = digest;
         this.keepsDeleted = Founding.idBase(store) != 0;
         try (StoreView view = store.view()) {
