@@ -21,9 +21,11 @@ import io.quorate.v1.TakeSnapshotResponse;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -78,9 +80,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ByteRate rate;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Bytes, Kept> kept = new LinkedHashMap<>();
+
+    /** The calls that wait for the disk, which begins no more work once the group has stopped. */
+    private final Set<StreamObserver<?>> atTheDisk = new LinkedHashSet<>();
+
     private Optional<Future<?>> forgetting = Optional.empty();
     private int taking;
     private boolean isServingLater;
+    private boolean isStopped;
 
     /**
      * @param rate for all clients together
@@ -111,8 +118,27 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                 this::forgetOld, period, period, TimeUnit.NANOSECONDS));
     }
 
+    /** Refuses the calls that wait, and all further ones that need the disk. */
     void stop() {
+        isStopped = true;
         forgetting.ifPresent(timer -> timer.cancel(false));
+        waiting.forEach(read -> refuse(read.responses()));
+        waiting.clear();
+        atTheDisk.forEach(this::refuse);
+        atTheDisk.clear();
+    }
+
+    private void refuse(StreamObserver<?> responses) {
+        Answers.fail(responses, failures.of(new Failure.ShuttingDown()));
+    }
+
+    private void askDisk(StreamObserver<?> responses, Runnable asking) {
+        if (isStopped) {
+            refuse(responses);
+            return;
+        }
+        atTheDisk.add(responses);
+        asking.run();
     }
 
     private void forgetOld() {
@@ -136,7 +162,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             return;
         }
         taking++;
-        source.take(taken -> loop.execute(() -> taken(request, taken, responses)));
+        askDisk(
+                responses,
+                () -> source.take(taken -> loop.execute(() -> taken(request, taken, responses))));
     }
 
     private int holders() {
@@ -148,6 +176,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             Optional<SnapshotSource.Taken> taken,
             StreamObserver<TakeSnapshotResponse> responses) {
         taking--;
+        if (!atTheDisk.remove(responses)) return;
         if (taken.isEmpty()) {
             Answers.fail(responses, failures.of(new Failure.NoSpace()));
             return;
@@ -210,11 +239,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             Waiting next = waiting.poll();
             if (Answers.isCancelled(next.responses())) continue;
             rate.spend(next.request().getLength());
-            read(next.request(), next.responses());
+            askDisk(next.responses(), () -> read(next.request(), next.responses()));
         }
         if (waiting.isEmpty() || isServingLater) return;
         isServingLater = true;
-        loop.schedule(this::serveLater, WAIT_NANOS, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::serveLater, WAIT_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void serveLater() {
@@ -250,6 +279,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     private void read(Optional<Bytes> content, StreamObserver<ReadSnapshotResponse> responses) {
+        if (!atTheDisk.remove(responses)) return;
         if (content.isEmpty()) {
             Answers.fail(
                     responses,

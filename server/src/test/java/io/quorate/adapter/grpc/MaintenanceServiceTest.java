@@ -67,6 +67,7 @@ final class MaintenanceServiceTest {
 
     private final MockTicker time = Ticker.newMockTicker();
     private final EmbeddedChannel loop = EmbeddedChannel.builder().ticker(time).build();
+    private final Source source = this.new Source();
     private StateShelf shelf;
     private KeyValueMachine state;
     private MaintenanceService service;
@@ -86,7 +87,7 @@ final class MaintenanceServiceTest {
                                 new Headers(identity),
                                 new Failures(new PeerDirectory())),
                         new Failures(new PeerDirectory()),
-                        this.new Source(),
+                        source,
                         new ByteRate(MIB, MIB),
                         time::nanoTime);
         service.start();
@@ -165,6 +166,18 @@ final class MaintenanceServiceTest {
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, readsOf(manifest, 1).getFirst().failure());
         goOn(40_000);
         assertEquals(reads.size(), answered(reads));
+    }
+
+    @Test
+    void noCallWaitsForTheDiskOfAGroupThatHasEnded() throws Exception {
+        Manifest manifest = take();
+        source.hasStopped = true;
+        List<Asked<?>> calls = new ArrayList<>(readsOf(manifest, 2));
+        calls.add(takeSnapshot());
+        service.stop();
+        calls.addAll(readsOf(manifest, 1));
+        goOn(2_000);
+        for (Asked<?> call : calls) assertEquals(Status.Code.UNAVAILABLE, call.failure());
     }
 
     @Test
@@ -323,8 +336,11 @@ final class MaintenanceServiceTest {
     /** The shelf, asked without a thread of its own. */
     private final class Source implements SnapshotSource {
 
+        private boolean hasStopped;
+
         @Override
         public void take(Consumer<Optional<Taken>> then) {
+            if (hasStopped) return;
             then.accept(
                     done(shelf::take)
                             .map(manifest -> new Taken(manifest, shelf.homesIn(manifest))));
@@ -333,6 +349,7 @@ final class MaintenanceServiceTest {
         @Override
         public void read(
                 Bytes snapshot, int file, long offset, int length, Consumer<Optional<Bytes>> then) {
+            if (hasStopped) return;
             then.accept(done(() -> shelf.read(snapshot, file, offset, length)));
         }
 
