@@ -13,7 +13,6 @@ import io.quorate.replica.Observer;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.snapshot.SnapshotEvent;
 
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Locale;
@@ -24,7 +23,7 @@ import java.util.stream.Collectors;
 final class NodeEvents implements Observer {
 
     private final GroupId group;
-    private final Logger log;
+    private final GroupLines log;
 
     private final NodeMetrics metrics;
     private final DigestMetrics.OfGroup digests;
@@ -40,8 +39,7 @@ final class NodeEvents implements Observer {
             DigestMetrics.OfGroup digests,
             Consumer<Boolean> leaderKnown) {
         this.group = group;
-        String ofGroup = group.isFirst() ? "" : " group=" + group.value();
-        this.log = LoggerFactory.getLogger(NodeEvents.class.getName() + ofGroup);
+        this.log = new GroupLines(LoggerFactory.getLogger(NodeEvents.class), group);
         this.metrics = metrics;
         this.digests = digests;
         this.leaderKnown = leaderKnown;
