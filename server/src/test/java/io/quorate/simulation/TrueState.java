@@ -49,7 +49,7 @@ final class TrueState {
     /** Begins as the group of a home, which has a range of ids of its own. */
     void found(Home home) {
         keyspaces.found(home.keyspace());
-        idBase = (home.group().value() + 1L) << 48;
+        idBase = (home.group().value() + 1L) << 38;
     }
 
     /** Begins with the commands that a backup contains, and does what a restore does. */

@@ -18,9 +18,9 @@ public final class Founding {
     private static final Bytes ID_BASE_KEY = Bytes.utf8("gi");
 
     /** Each group draws ids from a range of its own, so an id of another group is unknown to it. */
-    private static final long IDS_A_GROUP = 1L << 48;
+    private static final long IDS_A_GROUP = 1L << 38;
 
-    /** So many ranges fit well below 2^62, beside that of group 1. */
+    /** So many ranges fit below 2^52. Programs read the numbers of JSON exactly up to 2^53. */
     private static final int RANGES = 16_000;
 
     private Founding() {}

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 final class DirectoryTableTest {
 
@@ -83,6 +85,24 @@ final class DirectoryTableTest {
                 while (scan.readOn(Long.MAX_VALUE)) {}
                 assertEquals(each.digest(), scan.digest());
             }
+        }
+    }
+
+    @Test
+    void groupsDrawDifferentIdsThatJsonHoldsExactly() {
+        create("orders");
+        Home home = state.directory().homes().getFirst();
+        Set<Long> leases = new TreeSet<>();
+        for (int number : List.of(2, 3, 32, 1_002, 15_999, Integer.MAX_VALUE)) {
+            Store own = new MemoryStore();
+            Founding.found(own, new Home(new GroupId(number), home.keyspace(), ROUTE), 0);
+            var group = new KeyValueMachine(own);
+            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1));
+            Bytes grant = CommandCodec.encode(new Command.GrantLease(0, 60_000_000_000L));
+            group.apply(List.of(Entry.command(1, group.applied().index() + 1, grant)));
+            long lease = group.leases().getFirst();
+            assertTrue(lease < 1L << 53, "lease " + lease + " of group " + number);
+            assertTrue(leases.add(lease));
         }
     }
 
