@@ -36,8 +36,7 @@ public final class Following {
             NodeId id = node.id();
             Optional<Member> known = group.find(id);
             if (known.isEmpty() && !group.isRemoved(id)) added.put(id, node.address());
-            if (node.next() == Member.Standing.VOTER && target.learners().containsKey(id))
-                promoted.add(id);
+            if (hasVote(node, cluster) && target.learners().containsKey(id)) promoted.add(id);
             if (known.isPresent() && !known.get().address().equals(node.address()))
                 moved.put(id, node.address());
         }
@@ -50,6 +49,14 @@ public final class Following {
                         new MembershipChange.Readdress(moved))
                 .filter(change -> change.from(group) instanceof MembershipChange.Aim.At)
                 .findFirst();
+    }
+
+    /**
+     * A node that still catches up in group 1 may fail, and the operator may call the change off. A
+     * group that already counted on its vote could be left without a majority.
+     */
+    private static boolean hasVote(Member node, Members cluster) {
+        return node.next() == Member.Standing.VOTER && !cluster.learners().contains(node.id());
     }
 
     /** Whether a group has committed the same voters and learners as the cluster has. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 final class FollowingMembersTest {
@@ -39,6 +40,17 @@ final class FollowingMembersTest {
             Members cluster = after(FIRST, new MembershipChange.Replace(N2, N3, address));
             assertEquals(cluster, followed(FIRST, cluster));
         }
+    }
+
+    @Test
+    void aNodeVotesInNoGroupWhileItCatchesUpInGroupOne() {
+        var aim = new MembershipChange.Replace(N2, N3, "a:3").from(FIRST);
+        Members catchingUp =
+                FIRST.towards(assertInstanceOf(MembershipChange.Aim.At.class, aim).target());
+        Members group = followed(FIRST, catchingUp);
+        assertEquals(Set.of(N3), group.learners());
+        assertEquals(Set.of(N1, N2, N3), followed(group, catchingUp.joint()).voters());
+        assertEquals(catchingUp.settled(), followed(group, catchingUp.settled()));
     }
 
     @Test
