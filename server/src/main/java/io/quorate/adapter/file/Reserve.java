@@ -4,10 +4,10 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -74,12 +74,14 @@ public final class Reserve {
         return new Reserve(() -> Long.MAX_VALUE);
     }
 
+    /**
+     * {@code Files.getFileStore} would read the table of all mounts each time. A file system that
+     * gives no figures has a size of 0, and counts as having room.
+     */
     private static long freeBytes(Path directory) {
-        try {
-            return Files.getFileStore(directory).getUsableSpace();
-        } catch (IOException unknown) {
-            return Long.MAX_VALUE;
-        }
+        File place = directory.toFile();
+        long free = place.getUsableSpace();
+        return free == 0 && place.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
     }
 
     /** Checks whether the reserve is there now. */
