@@ -141,6 +141,16 @@ final class RingCallsTest {
         assertEquals(List.of(B), latest.siblings(KEY).values());
     }
 
+    /** The node has the smallest segments, whose batches are smaller than this row. */
+    @Test
+    void theLargestSiblingsPassTheJournalAndReachTheClient() {
+        Bytes large = Bytes.wrap(new byte[1 << 20]);
+        for (int i = 0; i < 5; i++) carts.put(KEY, large);
+        assertRefused(Reason.SIBLINGS_FULL, () -> carts.put(KEY, large));
+        assertEquals(5, carts.siblings(KEY).values().size());
+        assertEquals(5, carts.range(ALL).kvs().size());
+    }
+
     @Test
     void aSessionReplacesWhatItHasSeenAndNothingElse() {
         Session session = carts.session();

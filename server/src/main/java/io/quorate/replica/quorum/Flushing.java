@@ -2,7 +2,6 @@ package io.quorate.replica.quorum;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.Timed;
-import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.replica.journal.Backlog;
@@ -36,9 +35,9 @@ final class Flushing implements Timed {
         this.durableIndex = durable.index();
     }
 
-    void applied(Entry entry) {
-        appliedIndex = entry.index();
-        unwantedBytes += entry.bytes();
+    void applied(long index, int bytes) {
+        appliedIndex = index;
+        unwantedBytes += bytes;
         if (unwantedBytes >= flushBytes) wantAll();
     }
 

@@ -84,7 +84,7 @@ public final class QuorumResident implements Resident {
         this.rows = new RingStore(store, limits);
         this.inbox = new Inbox(rows);
         this.flushing = new Flushing(group, ports, limits.flushBytes(), recovered.base());
-        this.log = new RingLog(group, store, recovered, ports.durability(), flushing);
+        this.log = new RingLog(group, store, recovered, ports.durability(), flushing, limits);
         early.add(new RingInput.Told(new Surroundings.RingIs(ring)));
         if (log.hasHole()) early.add(new RingInput.JournalHole());
     }

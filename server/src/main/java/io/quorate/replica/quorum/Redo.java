@@ -10,7 +10,6 @@ import io.quorate.core.dynamo.Edit;
 import io.quorate.core.dynamo.Hint;
 import io.quorate.core.dynamo.Ledger;
 import io.quorate.core.dynamo.RingEffect;
-import io.quorate.core.engine.Entry;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -19,8 +18,8 @@ import io.quorate.core.store.StoreBatch;
 import java.util.function.Consumer;
 
 /**
- * The payload of a ring's journal entry: the store's batch itself. So applying it, at once or after
- * a crash, reads nothing and decides nothing.
+ * What a ring writes to the journal: the store's batch itself. So applying it, at once or after a
+ * crash, reads nothing and decides nothing.
  */
 final class Redo {
 
@@ -29,6 +28,9 @@ final class Redo {
     private static final int DELETE = 2;
     private static final int DELETE_RANGE = 3;
     private static final int USUAL_BYTES = 512;
+
+    /** Changes no row. */
+    static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
 
     private final RowWriter to = new RowWriter(USUAL_BYTES);
 
@@ -88,9 +90,9 @@ final class Redo {
         to.unsignedByte(DELETE).choice(family).sized(place);
     }
 
-    /** Adds the changes of an entry to a batch, with its index. */
-    static void play(Entry entry, StoreBatch batch) {
-        var from = new RowReader(entry.payload(), "an entry of a ring");
+    /** Adds the changes to a batch, with the index of the entry that has completed them. */
+    static void play(long index, Bytes redo, StoreBatch batch) {
+        var from = new RowReader(redo, "an entry of a ring");
         for (int kind = from.unsignedByte(); kind != END; kind = from.unsignedByte()) {
             Family family = from.choice(Family.values());
             Bytes place = from.sized();
@@ -101,7 +103,7 @@ final class Redo {
                 default -> throw from.broken("has the unknown change " + kind);
             }
         }
-        set(batch, Family.META, Layout.APPLIED, Layout.number(entry.index()));
+        set(batch, Family.META, Layout.APPLIED, Layout.number(index));
     }
 
     private static void set(StoreBatch batch, Family family, Bytes place, Bytes value) {

@@ -1,8 +1,10 @@
 package io.quorate.replica.quorum;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.dynamo.RingEffect;
+import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
@@ -31,6 +33,8 @@ final class RingLog {
     private final StoreBatch batch;
     private final Durability journal;
     private final Flushing flushing;
+    private final int pieceBytesMax;
+    private final Pieces pieces = new Pieces();
     private final ArrayDeque<Entry> unapplied = new ArrayDeque<>();
     private final List<Durable> beforeNext = new ArrayList<>();
 
@@ -50,12 +54,14 @@ final class RingLog {
             Store store,
             Recovered recovered,
             Durability journal,
-            Flushing flushing) {
+            Flushing flushing,
+            RingLimits limits) {
         this.group = group;
         this.store = store;
         this.batch = store.batch();
         this.journal = journal;
         this.flushing = flushing;
+        this.pieceBytesMax = limits.pageBytes() + limits.pageBytes() / 2;
         hasHole = recovered.hole().isPresent();
         appliedIndex = recovered.base().index();
         if (recovered.tailFollows()) unapplied.addAll(recovered.tail());
@@ -82,15 +88,20 @@ final class RingLog {
     }
 
     void append(RingEffect.Keep keep) {
-        Entry entry =
-                Entry.command(RingStore.TERM, ++lastIndex, Redo.encode(keep, journalledEdition));
+        Pieces.of(Redo.encode(keep, journalledEdition), pieceBytesMax).forEach(this::append);
         journalledEdition = keep.ledger().ring().edition();
+    }
+
+    private void append(Bytes payload) {
+        Entry entry = Entry.command(RingStore.TERM, ++lastIndex, payload);
         unapplied.add(entry);
         List<Durable> records = new ArrayList<>(beforeNext);
         records.add(new Durable.Written(List.of(entry)));
-        if (hasHole) records.add(new Durable.Mended());
+        if (hasHole && Pieces.completes(payload)) {
+            records.add(new Durable.Mended());
+            hasHole = false;
+        }
         beforeNext.clear();
-        hasHole = false;
         journal.persist(group, new Effect.Persist(lastIndex - recoveredIndex, records));
     }
 
@@ -105,7 +116,7 @@ final class RingLog {
         entries.reversed().forEach(unapplied::addFirst);
     }
 
-    /** Applies forced entries, and tells of each one that this process has appended. */
+    /** Applies forced entries, and tells of each change that this process has appended. */
     void apply(Runnable kept) {
         for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
@@ -117,16 +128,32 @@ final class RingLog {
                                 appliedIndex + 1, appliedIndex + 1, nextHeld - 1, TURN_BYTES_MAX));
                 return;
             }
-            Redo.play(unapplied.element(), batch);
-            isStalled = !store.write(batch);
-            batch.clear();
+            isStalled = !takes(unapplied.element());
             if (isStalled) return;
             Entry entry = unapplied.remove();
             appliedIndex = entry.index();
             bytes += entry.bytes();
-            flushing.applied(entry);
-            if (appliedIndex > recoveredIndex) kept.run();
+            if (appliedIndex > recoveredIndex && Pieces.completes(entry.payload())) kept.run();
         }
+    }
+
+    /** The store also passes pieces whose rest a crash has lost, so that they can be released. */
+    private boolean takes(Entry entry) {
+        Bytes payload = entry.payload();
+        if (Pieces.completes(payload)) return writes(entry.index(), pieces.completedBy(payload));
+        if (entry.index() == recoveredIndex) return writes(entry.index(), Redo.NOTHING);
+        pieces.add(payload);
+        return true;
+    }
+
+    private boolean writes(long index, Bytes redo) {
+        Redo.play(index, redo, batch);
+        boolean isWritten = store.write(batch);
+        batch.clear();
+        if (!isWritten) return false;
+        pieces.clear();
+        flushing.applied(index, Entry.OVERHEAD_BYTES + redo.size());
+        return true;
     }
 
     private boolean hasWork() {

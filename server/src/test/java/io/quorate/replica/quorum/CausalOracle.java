@@ -12,7 +12,6 @@ import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.Clock;
 import io.quorate.core.dynamo.Message;
-import io.quorate.core.engine.Entry;
 import io.quorate.core.store.BigEndian;
 
 import java.util.ArrayList;
@@ -98,10 +97,10 @@ final class CausalOracle implements RingWatcher {
     }
 
     @Override
-    public void drafted(RingNode node, Entry entry) {
+    public void drafted(RingNode node, Bytes redo) {
         Map<Bytes, Row> draft = drafts.computeIfAbsent(node, _ -> new TreeMap<>());
         EntryRows.of(
-                entry,
+                redo,
                 (key, row) -> {
                     for (Sibling sibling : row.siblings()) {
                         if (!byDot.containsKey(sibling.dot())) name(node, key, sibling);
@@ -137,9 +136,9 @@ final class CausalOracle implements RingWatcher {
     }
 
     @Override
-    public void forced(RingNode node, Entry entry) {
+    public void forced(RingNode node, Bytes redo) {
         EntryRows.of(
-                entry,
+                redo,
                 (_, row) -> {
                     for (Sibling sibling : row.siblings()) {
                         byDot.get(sibling.dot()).isForced = true;

@@ -3,18 +3,17 @@ package io.quorate.replica.quorum;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
-import io.quorate.core.engine.Entry;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.StoreBatch;
 
 import java.util.function.BiConsumer;
 
-/** Reads the rows that a journal entry sets, in their order. */
+/** Reads the rows that a redo sets, in their order. */
 record EntryRows(BiConsumer<Bytes, Row> each) implements StoreBatch {
 
-    static void of(Entry entry, BiConsumer<Bytes, Row> each) {
-        Redo.play(entry, new EntryRows(each));
+    static void of(Bytes redo, BiConsumer<Bytes, Row> each) {
+        Redo.play(0, redo, new EntryRows(each));
     }
 
     @Override

@@ -67,6 +67,15 @@ final class RingDisk {
         hasHole = true;
     }
 
+    /** Loses the newest entry, as a crash before its force does. */
+    void unforceLast() {
+        journal.remove(lastIndex--);
+    }
+
+    long lastIndex() {
+        return lastIndex;
+    }
+
     boolean hasHole() {
         return hasHole;
     }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Share;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.store.Family;
@@ -129,6 +131,47 @@ class RingDisksTest extends RingScene {
         await(() -> a.disk.entries(1, 1).isEmpty());
         a.crash();
         assertEquals(List.of("milk"), stored(a));
+    }
+
+    /** A lone replica whose row takes several entries of the journal. */
+    private void putLargeSiblings(int count) {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        for (int i = 0; i < count; i++) put(a, 1, "x".repeat(1 << 20));
+    }
+
+    @Test
+    void aRowThatIsLargerThanAnEntryIsReplayedWhole() {
+        putLargeSiblings(4);
+        a.restart();
+        time.pass(100);
+        assertEquals(4, get(a, 1).size());
+    }
+
+    @Test
+    void thePiecesOfALostWriteChangeNothingHoweverOftenTheyAreReplayed() {
+        putLargeSiblings(4);
+        a.crash();
+        a.disk.unforceLast();
+        a.start();
+        time.pass(100);
+        assertEquals(3, get(a, 1).size());
+        put(a, 1, "milk");
+        a.restart();
+        time.pass(100);
+        assertEquals(4, get(a, 1).size());
+        assertEquals("milk", stored(a).getFirst());
+    }
+
+    @Test
+    void thePiecesOfALostWriteAreReleased() {
+        putLargeSiblings(4);
+        a.crash();
+        a.disk.unforceLast();
+        a.start();
+        long last = a.disk.lastIndex();
+        a.post(new Arrival.JournalBacklog(new Backlog(List.of(new Backlog.Mark(last, 1L << 30)))));
+        await(() -> a.disk.entries(1, last).isEmpty());
+        assertEquals(last, a.disk.lastIndex());
     }
 
     @Test

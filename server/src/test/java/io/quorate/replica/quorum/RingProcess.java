@@ -1,5 +1,9 @@
 package io.quorate.replica.quorum;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.dynamo.Letter;
 import io.quorate.core.engine.Durable;
@@ -16,12 +20,16 @@ import io.quorate.replica.Outbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 
 /** The real resident from one start to its crash. It gets turns only for mail and when it asks. */
 final class RingProcess implements Durability, Outbox {
 
     private static final int FETCHED_MAX = 20;
+
+    /** A batch of the journal with the smallest segments, less its own bytes. */
+    private static final int ENTRY_BYTES_MAX = (2 << 20) - 1_024;
 
     final QuorumResident resident;
 
@@ -31,6 +39,8 @@ final class RingProcess implements Durability, Outbox {
     private final long clockOffset;
     private final Queue<Arrival> mailbox = new ArrayDeque<>();
     private final Queue<Effect.Persist> unforced = new ArrayDeque<>();
+    private final Pieces drafted = new Pieces();
+    private final Pieces forced = new Pieces();
     private long wakeNanos = -1;
     private boolean isAlive = true;
 
@@ -101,30 +111,40 @@ final class RingProcess implements Durability, Outbox {
     public void persist(GroupId group, Effect.Persist persist) {
         if (unforced.isEmpty()) within(cluster.forceMillis, this::force);
         unforced.add(persist);
-        entries(persist).forEach(entry -> cluster.watcher.drafted(node, entry));
+        redo(persist, drafted).ifPresent(redo -> cluster.watcher.drafted(node, redo));
     }
 
+    /** The pieces of one redo may take several forces, so a crash can come between them. */
     private void force() {
         if (node.isJournalStalled) {
             within(50, this::force);
             return;
         }
         long ticket = 0;
-        for (Effect.Persist persist : unforced) {
+        while (!unforced.isEmpty()) {
+            Effect.Persist persist = unforced.remove();
             persist.records().forEach(node.disk::force);
-            entries(persist).forEach(entry -> cluster.watcher.forced(node, entry));
             ticket = persist.ticket();
+            Optional<Bytes> redo = redo(persist, forced);
+            if (redo.isPresent()) cluster.watcher.forced(node, redo.get());
+            else if (time.oneIn(4)) break;
         }
-        unforced.clear();
+        if (!unforced.isEmpty()) within(cluster.forceMillis, this::force);
         post(new Arrival.Persisted(ticket));
     }
 
-    private static List<Entry> entries(Effect.Persist persist) {
+    /** What the one entry of a persist completes. */
+    private static Optional<Bytes> redo(Effect.Persist persist, Pieces pieces) {
         List<Entry> entries = new ArrayList<>();
         for (Durable record : persist.records()) {
             if (record instanceof Durable.Written written) entries.addAll(written.entries());
         }
-        return entries;
+        assertEquals(1, entries.size());
+        Bytes payload = entries.getFirst().payload();
+        assertTrue(payload.size() <= ENTRY_BYTES_MAX, "the journal takes no entry of this size");
+        if (Pieces.completes(payload)) return Optional.of(pieces.completedBy(payload));
+        pieces.add(payload);
+        return Optional.empty();
     }
 
     @Override
