@@ -159,7 +159,7 @@ public final class Node implements AutoCloseable {
                                 Measuring.calls(metrics)),
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
-                        steward.rings().before(loop),
+                        steward.rings().before(loop, peers),
                         Descriptors.ofProcess().clientConnections());
         this.commons =
                 new Commons(

@@ -5,6 +5,7 @@ public final class Allowance {
 
     private final int rowsMax;
     private final int bytesMax;
+    private long rowsWanted;
     private int rows;
     private long bytes;
 
@@ -13,8 +14,9 @@ public final class Allowance {
     }
 
     /** For a page that may have to be shorter than the limits allow. */
-    public Allowance(RingLimits limits, int rowsMax) {
-        this.rowsMax = Math.min(rowsMax, limits.pageRows());
+    public Allowance(RingLimits limits, int rowsWanted) {
+        this.rowsWanted = rowsWanted;
+        this.rowsMax = limits.pageRows();
         this.bytesMax = limits.pageBytes();
     }
 
@@ -22,6 +24,11 @@ public final class Allowance {
     public boolean takes(int rowBytes) {
         rows++;
         bytes += rowBytes;
-        return rows == 1 || (rows <= rowsMax && bytes <= bytesMax);
+        return rows == 1 || (rows <= Math.min(rowsWanted, rowsMax) && bytes <= bytesMax);
+    }
+
+    /** The last row was none of those that are wanted. It counts only toward the limits. */
+    public void wantAnother() {
+        rowsWanted++;
     }
 }

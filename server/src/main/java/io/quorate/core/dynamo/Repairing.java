@@ -99,6 +99,10 @@ final class Repairing {
             shortfall.ifPresent(repairs::add);
             (shortfall.isEmpty() ? have : lack).add(replica);
         }
+        if (have.size() < copiesNeeded && site.holdsTooMuch()) {
+            isConfirmed = false;
+            return;
+        }
         lack.forEach(_ -> site.count(RingStatus.Count.READ_REPAIRS));
         if (have.size() >= copiesNeeded) {
             lack.forEach(

@@ -9,6 +9,7 @@ import java.util.Optional;
  * The first keys between two bounds.
  *
  * @param to exclusive; no bytes for no end
+ * @param rowsMax how many rows with a value are wanted
  */
 public record Span(Bytes from, Bytes to, int rowsMax) {
 

@@ -6,6 +6,7 @@ import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
+import io.quorate.core.dynamo.Letter;
 import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.GroupId;
@@ -97,11 +98,18 @@ public final class Rings {
         if (ward.engine.bearings().leads() && then.edition() > now.edition()) ward.propose(command);
     }
 
-    /** Mailboxes for the messages of peers, which keep petitions and pass all else on. */
-    public Mailboxes before(Mailboxes others) {
+    /**
+     * Mailboxes for the messages of peers, which keep petitions and pass all else on.
+     *
+     * @param outbox for the answers of rings that have not moved in yet, or have moved out
+     */
+    public Mailboxes before(Mailboxes others, Outbox outbox) {
         return new Mailboxes() {
             @Override
             public void post(GroupId group, Arrival arrival) {
+                if (arrival instanceof Arrival.FromPeer(NodeId from, Letter letter)
+                        && !held.containsKey(group))
+                    letter.refusal().ifPresent(refusal -> outbox.send(group, from, refusal));
                 if (arrival instanceof Arrival.FromPeer(NodeId _, Petition petition))
                     grant(group, petition.change());
                 else others.post(group, arrival);

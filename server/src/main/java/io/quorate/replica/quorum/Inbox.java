@@ -1,6 +1,7 @@
 package io.quorate.replica.quorum;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.Share;
 import io.quorate.core.dynamo.RingInput;
 import io.quorate.core.dynamo.Rows;
 
@@ -20,16 +21,20 @@ final class Inbox {
     private static final int LETTER_BYTES_MAX = 16 << 20;
 
     private final Rows rows;
+    private final Share memory;
     private final Queue<RingInput> waiting = new ArrayDeque<>();
     private long letterBytes;
 
-    Inbox(Rows rows) {
+    Inbox(Rows rows, Share memory) {
         this.rows = rows;
+        this.memory = memory;
     }
 
     void add(RingInput input) {
-        if (input instanceof RingInput.Received && letterBytes > LETTER_BYTES_MAX) return;
+        boolean isFull = letterBytes > Math.min(LETTER_BYTES_MAX, memory.room());
+        if (input instanceof RingInput.Received && isFull) return;
         letterBytes += letterBytes(input);
+        memory.hold(letterBytes);
         waiting.add(input);
     }
 
@@ -39,6 +44,7 @@ final class Inbox {
             letterBytes -= letterBytes(waiting.element());
             step.accept(waiting.remove());
         }
+        memory.hold(letterBytes);
     }
 
     private static int letterBytes(RingInput input) {

@@ -82,7 +82,7 @@ public final class QuorumResident implements Resident {
         this.memory = memory;
         this.seed = seed;
         this.rows = new RingStore(store, limits);
-        this.inbox = new Inbox(rows);
+        this.inbox = new Inbox(rows, memory.letters());
         this.flushing = new Flushing(group, ports, limits.flushBytes(), recovered.base());
         this.log = new RingLog(group, store, recovered, ports.durability(), flushing, limits);
         early.add(new RingInput.Told(new Surroundings.RingIs(ring)));
@@ -130,8 +130,7 @@ public final class QuorumResident implements Resident {
         switch (arrival) {
             case Arrival.RingCall call -> call(call);
             case Arrival.Request ofAGroup -> ofAGroup.refuse(new Failure.NoState());
-            case Arrival.FromPeer(NodeId from, Letter letter) ->
-                    inbox.add(new RingInput.Received(from, letter));
+            case Arrival.FromPeer(NodeId from, Letter letter) -> receive(from, letter);
             case Arrival.AroundRing(Surroundings news) -> tell(new RingInput.Told(news));
             case Arrival.Liveness liveness -> {
                 tell(new RingInput.Told(new Surroundings.DownAre(List.copyOf(liveness.dead()))));
@@ -167,6 +166,11 @@ public final class QuorumResident implements Resident {
             calls.put(++lastTicket, call);
             inbox.add(new RingInput.Called(lastTicket, call.call()));
         }
+    }
+
+    private void receive(NodeId from, Letter letter) {
+        if (machine.isPresent() && !isStopping) inbox.add(new RingInput.Received(from, letter));
+        else letter.refusal().ifPresent(refusal -> ports.outbox().send(group, from, refusal));
     }
 
     /** For an input that must not be lost. */

@@ -93,13 +93,18 @@ public final class RingStore implements Rows {
             rows.put(span.from(), row(span.from()));
             return new Page(rows, Optional.empty(), seen);
         }
+        var allowance = new Allowance(limits, span.rowsMax());
         Optional<Bytes> next =
                 scan(
                         Family.LATEST,
                         Layout.place(span.from()),
                         span.to().isEmpty() ? Layout.KEYS_END : Layout.place(span.to()),
-                        new Allowance(limits, span.rowsMax()),
-                        (place, stored) -> rows.put(Layout.keyAt(place), rowAt(place, stored)));
+                        allowance,
+                        (place, stored) -> {
+                            Row row = rowAt(place, stored);
+                            rows.put(Layout.keyAt(place), row);
+                            if (row.values().isEmpty()) allowance.wantAnother();
+                        });
         return new Page(rows, next.map(Layout::keyAt), seen);
     }
 

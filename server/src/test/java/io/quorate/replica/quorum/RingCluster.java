@@ -1,6 +1,7 @@
 package io.quorate.replica.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
@@ -74,6 +75,7 @@ final class RingCluster {
         Bytes bytes = LetterCodec.encode(letter);
         Letter decoded = LetterCodec.decode(bytes).orElseThrow();
         assertEquals(letter, decoded);
+        assertTrue(bytes.size() <= letter.bytes(), () -> letter + " is larger than it says");
         hash = 31 * hash + bytes.hashCode() + time.nanos();
         time.trace(() -> from + " > " + to + " " + letter);
         time.within(networkMillis, () -> to.post(new Arrival.FromPeer(from.id, decoded)));

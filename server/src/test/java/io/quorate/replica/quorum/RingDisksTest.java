@@ -111,7 +111,7 @@ class RingDisksTest extends RingScene {
 
     @Test
     void aStalledStoreBoundsWhatWaitsForIt() {
-        var shared = new RingMemory(Share.of(1 << 20), Share.of(1 << 20));
+        var shared = new RingMemory(Share.of(1 << 20), Share.of(1 << 20), Share.of(1 << 20));
         cluster.memory = shared::another;
         a.restart();
         time.pass(10);

@@ -3,16 +3,25 @@ package io.quorate.replica.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
+import io.quorate.core.Share;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Letter;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
+import io.quorate.replica.Arrival;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Gets, ranges and read repair. */
 class RingReadsTest extends RingScene {
@@ -106,5 +115,52 @@ class RingReadsTest extends RingScene {
         putKeys(b, 1, "c", "e", "f", "g");
         delete(c, 1);
         assertEquals(List.of("a", "b", "c", "d", "e", "f", "g", "h"), range(c, 3));
+    }
+
+    @Test
+    void deletedRowsDoNotCountTowardTheLimitOfAPage() {
+        cluster.cutOff(c);
+        for (int key = 0; key < 50; key++) {
+            Bytes gone = Bytes.utf8("before " + key);
+            done(call(a, new Call.Write(gone, Optional.empty(), BLIND, Call.Counting.REPLICAS, terms(2))));
+        }
+        put(a, 2, "milk");
+        var first = new Call.Range(Bytes.EMPTY, Bytes.EMPTY, 1, Call.Repair.CONFIRMED, terms(2));
+        assertEquals(1, found(call(a, first)).items().size());
+    }
+
+    /** All reads begin before the first large answer shows how much they take. */
+    @Test
+    void repairsThatWaitStayWithinTheMemoryForRequests() {
+        Share held = Share.of(1 << 20);
+        cluster.memory =
+                () -> new RingMemory(Share.of(1 << 25), held.another(), Share.of(1 << 25));
+        a.restart();
+        lose(Message.Merge.class, Message.Pull.class);
+        put(b, 1, "x".repeat(1 << 18));
+        a.fillDisk();
+        List<Reply> replies = new ArrayList<>();
+        for (int i = 0; i < 12; i++)
+            a.call(new Call.Get(CART, Call.Repair.CONFIRMED, terms(2)), replies::add);
+        time.pass(100);
+        assertEquals(12 - 4, replies.size());
+    }
+
+    @Test
+    void theLettersOfAllRingsShareOneBudget() {
+        Share ofOthers = Share.of(1 << 20);
+        cluster.memory =
+                () -> new RingMemory(Share.of(1 << 25), Share.of(1 << 25), ofOthers.another());
+        a.restart();
+        time.pass(10);
+        ofOthers.hold(1 << 20);
+        var large = new Sibling(Dot.first(1, 1), 0, Optional.of(Bytes.wrap(new byte[1 << 16])));
+        var letter = new Letter(1, new Message.Merge(1, CART, Row.of(large, Dots.NONE)));
+        List<Message.Merged> answers = overhear(Message.Merged.class);
+        for (int i = 0; i < 5; i++) a.post(new Arrival.FromPeer(b.id, letter));
+        time.pass(10);
+        assertEquals(1, answers.size());
+        ofOthers.hold(0);
+        assertEquals(1 << 20, ofOthers.room());
     }
 }

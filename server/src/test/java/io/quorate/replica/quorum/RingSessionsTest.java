@@ -3,6 +3,7 @@ package io.quorate.replica.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Message;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** The four guarantees with R = W = 1, where quorums promise nothing. */
 class RingSessionsTest extends RingScene {
@@ -96,5 +98,16 @@ class RingSessionsTest extends RingScene {
         }
         assertEquals(1, session.written().runCount());
         assertEquals(3, session.read().runCount());
+    }
+
+    /** The cluster compares each letter with the size by which a link would count it. */
+    @Test
+    void theAnswerToAForwardedWriteCountsItsSession() {
+        begin(4, RingLimits.defaults());
+        Dots floor = Dots.NONE;
+        for (int life = 1; life <= 1_000; life++) floor = floor.with(Dot.first(1, life));
+        session = new Session(floor, Dots.NONE, Set.of(Guarantee.READ_YOUR_WRITES));
+        put(cluster.nodes.getLast(), 2, "milk");
+        assertEquals(floor, session.read());
     }
 }

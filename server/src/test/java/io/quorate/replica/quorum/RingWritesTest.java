@@ -14,6 +14,7 @@ import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingStatus;
+import io.quorate.replica.Arrival;
 
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,18 @@ class RingWritesTest extends RingScene {
         lose(Message.Coordinated.class);
         assertInstanceOf(Reply.Unknown.class, tryPut(cluster.nodes.getLast(), 2, "milk"));
         assertAllComeTo("milk");
+    }
+
+    @Test
+    void aReplicaThatStopsOrStillReplaysLetsAnotherOneCoordinate() {
+        begin(4, RingLimits.defaults());
+        put(b, 3, "milk");
+        a.post(new Arrival.Stop());
+        b.crash();
+        b.disk.store.stall(true);
+        b.start();
+        time.pass(10);
+        assertEquals(List.of(c.id), done(tryPut(cluster.nodes.getLast(), 1, "tea")).replicas());
     }
 
     @Test
