@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.cli.Kvctl;
 import io.quorate.cli.Streams;
 import io.quorate.client.Bytes;
@@ -29,6 +35,11 @@ import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RequestContext;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -305,6 +316,27 @@ final class RingCallsTest {
         try (var pipeline = carts.pipeline()) {
             var why = assertThrows(CompletionException.class, pipeline.put(KEY, A)::join);
             assertEquals(Reason.UNSUPPORTED, ((NotDoneException) why.getCause()).reason());
+        }
+        assertEquals(0, carts.count(ALL).count());
+    }
+
+    @Test
+    void aClientThatKnowsNoGroupsIsRefused() {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
+        var old = KvGrpc.newBlockingStub(channel);
+        var there = RequestContext.newBuilder().setKeyspace("carts").build();
+        ByteString key = ByteString.copyFromUtf8("k");
+        List<Executable> calls =
+                List.of(
+                        () -> old.put(PutRequest.newBuilder().setContext(there).setKey(key).build()),
+                        () -> old.get(GetRequest.newBuilder().setContext(there).setKey(key).build()));
+        try {
+            for (Executable call : calls) {
+                var why = assertThrows(StatusRuntimeException.class, call);
+                assertEquals(ErrorReason.UNSUPPORTED, Failures.detail(Failures.rpc(why)).getReason());
+            }
+        } finally {
+            channel.shutdownNow();
         }
         assertEquals(0, carts.count(ALL).count());
     }

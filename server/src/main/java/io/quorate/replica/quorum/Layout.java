@@ -35,10 +35,11 @@ final class Layout {
     }
 
     static Bytes place(Hint.Id id) {
-        return new RowWriter(1 + Long.BYTES)
-                .unsignedByte(id.seat())
-                .fixedLong(id.dot().number())
-                .done();
+        return hint(id.seat(), id.dot().number());
+    }
+
+    static Bytes hint(int seat, long dot) {
+        return new RowWriter(1 + Long.BYTES).unsignedByte(seat).fixedLong(dot).done();
     }
 
     static Bytes keyAt(Bytes place) {

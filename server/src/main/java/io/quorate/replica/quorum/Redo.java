@@ -15,6 +15,10 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.StoreBatch;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -29,10 +33,14 @@ final class Redo {
     private static final int DELETE_RANGE = 3;
     private static final int USUAL_BYTES = 512;
 
+    /** So many hints in a row are deleted as a range. */
+    private static final int RANGE_HINTS_MIN = 16;
+
     /** Changes no row. */
     static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
 
     private final RowWriter to = new RowWriter(USUAL_BYTES);
+    private final Map<Integer, List<Dots.Run>> droppedHints = new TreeMap<>();
 
     private Redo() {}
 
@@ -42,6 +50,7 @@ final class Redo {
     static Bytes encode(RingEffect.Keep keep, long journalledEdition) {
         var redo = new Redo();
         keep.edits().forEach(redo::add);
+        redo.droppedHints.forEach((seat, runs) -> redo.dropHints(seat, Dots.of(runs)));
         Ledger ledger = keep.ledger();
         redo.put(Family.META, Layout.LEDGER, value -> LedgerCodec.write(value, ledger));
         if (ledger.ring().edition() != journalledEdition) {
@@ -67,8 +76,7 @@ final class Redo {
                     put(Family.CHANGES, Layout.number(dot.number()), value -> value.raw(key));
             case Edit.DropChanges(Dots dots) -> {
                 for (Dots.Run run : dots.runs()) {
-                    to.unsignedByte(DELETE_RANGE).choice(Family.CHANGES);
-                    to.sized(Layout.number(run.from())).sized(Layout.number(run.to()));
+                    deleteRange(Family.CHANGES, Layout.number(run.from()), Layout.number(run.to()));
                 }
             }
             case Edit.SetHint(Hint hint) ->
@@ -76,7 +84,26 @@ final class Redo {
                             Family.HISTORY,
                             Layout.place(hint.id()),
                             value -> new MessageWriter(value).hint(hint));
-            case Edit.DropHint(Hint.Id id) -> delete(Family.HISTORY, Layout.place(id));
+            case Edit.DropHint(Hint.Id(int seat, Dot dot)) ->
+                    droppedHints
+                            .computeIfAbsent(seat, _ -> new ArrayList<>())
+                            .addAll(Dots.of(dot).runs());
+        }
+    }
+
+    /**
+     * Each page of hints is read from the front, and RocksDB steps over every single delete there.
+     * It jumps over a range. No batch both sets and drops a hint, so these may come last.
+     */
+    private void dropHints(int seat, Dots dots) {
+        for (Dots.Run run : dots.runs()) {
+            if (run.to() - run.from() >= RANGE_HINTS_MIN) {
+                deleteRange(
+                        Family.HISTORY, Layout.hint(seat, run.from()), Layout.hint(seat, run.to()));
+            } else {
+                for (long dot = run.from(); dot < run.to(); dot++)
+                    delete(Family.HISTORY, Layout.hint(seat, dot));
+            }
         }
     }
 
@@ -88,6 +115,10 @@ final class Redo {
 
     private void delete(Family family, Bytes place) {
         to.unsignedByte(DELETE).choice(family).sized(place);
+    }
+
+    private void deleteRange(Family family, Bytes from, Bytes end) {
+        to.unsignedByte(DELETE_RANGE).choice(family).sized(from).sized(end);
     }
 
     /** Adds the changes to a batch, with the index of the entry that has completed them. */

@@ -178,6 +178,10 @@ final class CausalOracle implements RingWatcher {
         cluster.time.trace(() -> node + " has " + clock + KEYS.stream().map(node::row).toList());
         Dots before = clocks.put(node, clock.seen());
         assertTrue(hasRot || before == null || clock.seen().covers(before), "a clock shrinks");
+        Dots news = before == null ? clock.listed() : clock.listed().without(before);
+        node.rows()
+                .changes(news)
+                .forEach((dot, key) -> assertEquals(byDot.get(dot).key, key, "a wrong change"));
         for (TrueWrite write : writes) {
             if (!write.isClosed && write.isIn(clock.closed())) close(write);
         }

@@ -90,6 +90,20 @@ class RingChangesTest extends RingScene {
     }
 
     @Test
+    void aRingWithoutAFreeVoterHasFewerReplicasUntilOneIsAdded() {
+        cluster.cutOff(c);
+        put(c, 1, "milk");
+        cluster.members.remove(c.id);
+        cluster.announce();
+        assertAllComeTo("milk");
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryPut(a, 3, "tea"));
+        RingNode added = cluster.replace(c);
+        assertAllComeTo("milk");
+        assertEquals(3, done(tryPut(added, 3, "tea")).replicas().size());
+    }
+
+    @Test
     void aRestoredRingTakesNewSeatsAndKeepsItsRows() {
         put(a, 3, "milk");
         cluster.ring = cluster.ring.restored();

@@ -153,22 +153,25 @@ public final class Token {
 
     /** Throws the call's status if a write would have to follow something in another ring. */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
-        for (RingFloor ring : otherRings()) {
-            refuseOrder(guarantees, ring.getReadCount(), ring.getWrittenCount());
-        }
+        List<RingFloor> others = otherRings();
+        refuseOrder(
+                guarantees,
+                others.stream().anyMatch(ring -> ring.getReadCount() > 0),
+                others.stream().anyMatch(ring -> ring.getWrittenCount() > 0));
     }
 
     /** Throws the call's status if a write would have to follow something in a consensus group. */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
-        for (GroupFloor other : floors.getGroupsList()) {
-            refuseOrder(guarantees, other.getRead(), other.getWrite());
-        }
+        refuseOrder(
+                guarantees,
+                floors.getGroupsList().stream().anyMatch(other -> other.getRead() > 0),
+                floors.getGroupsList().stream().anyMatch(other -> other.getWrite() > 0));
     }
 
     private static void refuseOrder(
-            Collection<SessionGuarantee> guarantees, long read, long written) {
-        if ((written > 0 && asks(guarantees, SessionGuarantee.MONOTONIC_WRITES))
-                || (read > 0 && asks(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
+            Collection<SessionGuarantee> guarantees, boolean hasRead, boolean hasWritten) {
+        if ((hasWritten && asks(guarantees, SessionGuarantee.MONOTONIC_WRITES))
+                || (hasRead && asks(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
             throw Failures.unsupported(
                     "nothing orders writes between a quorum keyspace and another"
                             + " keyspace: use a session for each, or ask only for"

@@ -17,6 +17,7 @@ import io.quorate.core.session.Floor;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GroupFloor;
+import io.quorate.v1.RingFloor;
 import io.quorate.v1.SessionFloors;
 import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.SessionToken;
@@ -29,6 +30,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
 /** What a server believes of a token, and that it reads it as the client's rules do. */
@@ -182,5 +184,28 @@ final class SessionTokenTest {
         List<SessionGuarantee> named = new ArrayList<>();
         for (Guarantee each : guarantees) named.add(SessionGuarantee.valueOf(each.name()));
         return named;
+    }
+
+    /** A request can name a guarantee a million times. */
+    @Test
+    void theGuaranteesOfAWriteAreNotSearchedAgainForEachFloor() {
+        var floors = floors(0, 1, 1);
+        for (int group = 2; group < 2_000; group += 2) {
+            floors.addGroups(GroupFloor.newBuilder().setGroup(group).setRead(1));
+            floors.addRings(RingFloor.newBuilder().setGroup(group + 1).addRead(0).addRead(1));
+        }
+        var searches = new AtomicInteger();
+        var asked =
+                new ArrayList<SessionGuarantee>(List.of(SessionGuarantee.READ_YOUR_WRITES)) {
+                    @Override
+                    public boolean contains(Object guarantee) {
+                        searches.incrementAndGet();
+                        return super.contains(guarantee);
+                    }
+                };
+        Token token = Token.read(sealed(floors), CLUSTER, GroupId.FIRST);
+        token.refuseOrderAfterGroups(asked);
+        token.refuseOrderAfterRings(asked);
+        assertEquals(3, searches.get());
     }
 }
