@@ -328,12 +328,23 @@ final class RingCallsTest {
         ByteString key = ByteString.copyFromUtf8("k");
         List<Executable> calls =
                 List.of(
-                        () -> old.put(PutRequest.newBuilder().setContext(there).setKey(key).build()),
-                        () -> old.get(GetRequest.newBuilder().setContext(there).setKey(key).build()));
+                        () ->
+                                old.put(
+                                        PutRequest.newBuilder()
+                                                .setContext(there)
+                                                .setKey(key)
+                                                .build()),
+                        () ->
+                                old.get(
+                                        GetRequest.newBuilder()
+                                                .setContext(there)
+                                                .setKey(key)
+                                                .build()));
         try {
             for (Executable call : calls) {
                 var why = assertThrows(StatusRuntimeException.class, call);
-                assertEquals(ErrorReason.UNSUPPORTED, Failures.detail(Failures.rpc(why)).getReason());
+                assertEquals(
+                        ErrorReason.UNSUPPORTED, Failures.detail(Failures.rpc(why)).getReason());
             }
         } finally {
             channel.shutdownNow();

@@ -122,7 +122,15 @@ class RingReadsTest extends RingScene {
         cluster.cutOff(c);
         for (int key = 0; key < 50; key++) {
             Bytes gone = Bytes.utf8("before " + key);
-            done(call(a, new Call.Write(gone, Optional.empty(), BLIND, Call.Counting.REPLICAS, terms(2))));
+            done(
+                    call(
+                            a,
+                            new Call.Write(
+                                    gone,
+                                    Optional.empty(),
+                                    BLIND,
+                                    Call.Counting.REPLICAS,
+                                    terms(2))));
         }
         put(a, 2, "milk");
         var first = new Call.Range(Bytes.EMPTY, Bytes.EMPTY, 1, Call.Repair.CONFIRMED, terms(2));
@@ -133,8 +141,7 @@ class RingReadsTest extends RingScene {
     @Test
     void repairsThatWaitStayWithinTheMemoryForRequests() {
         Share held = Share.of(1 << 20);
-        cluster.memory =
-                () -> new RingMemory(Share.of(1 << 25), held.another(), Share.of(1 << 25));
+        cluster.memory = () -> new RingMemory(Share.of(1 << 25), held.another(), Share.of(1 << 25));
         a.restart();
         lose(Message.Merge.class, Message.Pull.class);
         put(b, 1, "x".repeat(1 << 18));

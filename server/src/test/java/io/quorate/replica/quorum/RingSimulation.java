@@ -55,7 +55,8 @@ final class RingSimulation {
         for (RingNode node : cluster.nodes)
             node.wallAheadMillis = time.random.nextInt(-1, 2) * HOUR_MILLIS;
         if (time.oneIn(4)) {
-            cluster.memory = () -> new RingMemory(Share.of(1_500), Share.of(8_000), Share.of(1 << 20));
+            cluster.memory =
+                    () -> new RingMemory(Share.of(1_500), Share.of(8_000), Share.of(1 << 20));
             cluster.nodes.forEach(RingNode::restart);
         }
         oracle = new CausalOracle(cluster);
