@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Share;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Call;
+import io.quorate.core.dynamo.Condition;
 import io.quorate.core.dynamo.Reply;
+import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.store.Family;
@@ -109,7 +112,7 @@ class RingDisksTest extends RingScene {
 
     @Test
     void aStalledStoreBoundsWhatWaitsForIt() {
-        var shared = new RingMemory(Share.of(1 << 20), Share.of(1 << 20));
+        var shared = new RingMemory(Share.of(1 << 20), Share.of(1 << 20), Share.of(1 << 20));
         cluster.memory = shared::another;
         a.restart();
         time.pass(10);
@@ -129,6 +132,49 @@ class RingDisksTest extends RingScene {
         await(() -> a.disk.entries(1, 1).isEmpty());
         a.crash();
         assertEquals(List.of("milk"), stored(a));
+    }
+
+    /** A lone replica whose row takes several entries of the journal. */
+    private void putLargeSiblings(int count) {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        for (int i = 0; i < count; i++) put(a, 1, "x".repeat(1 << 20));
+    }
+
+    @Test
+    void aRowThatIsLargerThanAnEntryIsReplayedWhole() {
+        putLargeSiblings(4);
+        a.restart();
+        time.pass(100);
+        assertEquals(4, get(a, 1).size());
+    }
+
+    @Test
+    void thePiecesOfALostWriteChangeNothingHoweverOftenTheyAreReplayed() {
+        putLargeSiblings(4);
+        a.crash();
+        a.disk.unforceLast();
+        long last = a.disk.lastIndex();
+        a.start();
+        await(() -> a.status().condition() == Condition.SERVING);
+        assertEquals(3, get(a, 1).size());
+        put(a, 1, "milk");
+        assertFalse(Pieces.completes(a.disk.entries(last + 1, last + 1).getFirst().payload()));
+        a.restart();
+        time.pass(100);
+        assertEquals(4, get(a, 1).size());
+        assertEquals("milk", stored(a).getFirst());
+    }
+
+    @Test
+    void thePiecesOfALostWriteAreReleased() {
+        putLargeSiblings(4);
+        a.crash();
+        a.disk.unforceLast();
+        a.start();
+        long last = a.disk.lastIndex();
+        a.post(new Arrival.JournalBacklog(new Backlog(List.of(new Backlog.Mark(last, 1L << 30)))));
+        await(() -> a.disk.entries(1, last).isEmpty());
+        assertEquals(last, a.disk.lastIndex());
     }
 
     @Test
