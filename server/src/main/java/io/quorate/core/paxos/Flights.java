@@ -26,6 +26,8 @@ final class Flights {
             new PriorityQueue<>(Comparator.comparingLong(Span::first));
     private long sent;
     private long bytes;
+
+    /** That of the oldest flight. Later ones that arrive do not put it off. */
     private long timeoutAtNanos;
 
     /**
@@ -58,13 +60,13 @@ final class Flights {
             if (accepted.reachFrom(unlearned) >= flight.slots().last()) {
                 isOvertaken = true;
                 isProbing = false;
-                restartTimer();
             } else if (isOvertaken && !flight.isRepeated()) {
                 lost.add(flight.slots());
             } else {
                 continue;
             }
             bytes -= flying.remove(i).bytes();
+            if (i == 0) restartTimer();
         }
     }
 

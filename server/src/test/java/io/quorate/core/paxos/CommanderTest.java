@@ -149,4 +149,19 @@ class CommanderTest {
         n1.pass(210);
         assertEquals(List.of(Entry.noOp(round, 1)), n1.proposed());
     }
+
+    @Test
+    void aValueThatIsLostTwiceIsSentAgainThoughLaterOnesKeepArriving() {
+        Entry opening = Entry.noOp(round, 1);
+        for (int slot = 2; slot <= 6; slot++) {
+            n1.offer(1);
+            n1.pass(50);
+            bothSay(accepted(round, 2, slot));
+        }
+        assertEquals(
+                3,
+                n1.told(2, Accept.class).stream()
+                        .filter(it -> it.values().contains(opening))
+                        .count());
+    }
 }
