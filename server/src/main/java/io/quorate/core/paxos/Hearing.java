@@ -17,6 +17,7 @@ record Hearing(Roles roles, Proposer proposer, Following following) {
     private static final int PIECE_BYTES_MAX = 64 << 10;
 
     void receive(NodeId from, Poll poll) {
+        proposer.polledBy(from);
         boolean isWilling = !roles.mending().isUnderWay() && !isLoyalAgainst(from);
         roles.seat()
                 .send(

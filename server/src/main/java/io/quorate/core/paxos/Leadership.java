@@ -6,6 +6,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.paxos.PaxosMessage.Accept;
 import io.quorate.core.paxos.PaxosMessage.Accepted;
@@ -14,6 +15,7 @@ import io.quorate.core.paxos.PaxosMessage.TakeOver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op, its
@@ -108,6 +110,19 @@ final class Leadership {
      */
     boolean agreesWith(Entry chosen) {
         return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
+    }
+
+    /**
+     * Whether this ballot does without an acceptor that refuses it. With a small write quorum, it
+     * may work where no next ballot could pass phase 1. An acceptor that refuses counts for that
+     * only if it polls. One that is mending does not, and would promise nothing.
+     */
+    boolean outlasts(NodeId refuser) {
+        Set<NodeId> willing = peers.selfAnd(Peer::isHeard);
+        willing.remove(refuser);
+        if (!commander.decide(willing)) return false;
+        willing.addAll(peers.where(Peer::isPolling));
+        return !learner.quorums().isQuorum(Purpose.ELECT, willing);
     }
 
     /** Why the others would do better with another leader. */

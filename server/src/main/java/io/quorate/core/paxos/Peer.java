@@ -15,6 +15,7 @@ final class Peer {
     final Flights flights;
     private final Seat seat;
     private long heardAtNanos;
+    private long pollsUntilNanos;
     private long learned;
     private long kept;
     private long confirmedRound;
@@ -34,6 +35,7 @@ final class Peer {
         this.id = id;
         flights = new Flights(seat, id);
         heardAtNanos = seat.nowNanos();
+        pollsUntilNanos = seat.nowNanos();
         leaseEndNanos = seat.nowNanos();
         goalSetNanos = seat.nowNanos();
         goal = chosen;
@@ -53,6 +55,15 @@ final class Peer {
 
     boolean isHeard() {
         return seat.isRecent(heardAtNanos);
+    }
+
+    /** It has asked for a ballot. Without a leader it will ask again within two timeouts. */
+    void polled() {
+        pollsUntilNanos = seat.inTimeouts(2);
+    }
+
+    boolean isPolling() {
+        return !seat.hasCome(pollsUntilNanos);
     }
 
     /**

@@ -170,6 +170,10 @@ final class Proposer {
             startOver("another ballot has chosen its slots");
     }
 
+    void polledBy(NodeId other) {
+        leadership.flatMap(it -> it.peers.find(other)).ifPresent(Peer::polled);
+    }
+
     void receive(NodeId from, PollReply reply) {
         highestRound = Math.max(highestRound, reply.promised());
         canvass.receive(from, reply);
@@ -192,6 +196,7 @@ final class Proposer {
         highestRound = Math.max(highestRound, refused.promised());
         if (refused.round() != roles.acceptor().promised().round()) return;
         if (isInPhase2()) {
+            if (leadership.get().outlasts(from)) return;
             startOver(from + " has promised ballot " + refused.promised());
         } else if (scout.isPresent()) {
             scout = Optional.empty();
