@@ -100,6 +100,7 @@ public final class NodeMetrics implements AutoCloseable {
         this.status = status;
         source = now;
         ServerMetrics.bindTo(meters, this::reading);
+        SlotMetrics.bindTo(meters, this::census);
         StoreMetrics.bindTo(meters, tables, () -> reading().store());
         RingMetrics.bindTo(meters, tables, () -> census().rings());
         peers.members(members);

@@ -16,6 +16,7 @@ import java.util.SortedMap;
  * @param matchIndexes on a leader: the highest index known to be durable on each other member
  * @param members the membership in force
  * @param membersIndex the index of that membership's entry; 0 if the group began with it
+ * @param openSlots under Paxos: what it has accepted and not learned
  */
 public record EngineStatus(
         Role role,
@@ -25,8 +26,31 @@ public record EngineStatus(
         long lastIndex,
         SortedMap<NodeId, Long> matchIndexes,
         Members members,
-        long membersIndex)
+        long membersIndex,
+        OpenSlots openSlots)
         implements Bearings {
+
+    /** The status of an engine whose log grows in order. */
+    public EngineStatus(
+            Role role,
+            long round,
+            Optional<NodeId> leader,
+            long commitIndex,
+            long lastIndex,
+            SortedMap<NodeId, Long> matchIndexes,
+            Members members,
+            long membersIndex) {
+        this(
+                role,
+                round,
+                leader,
+                commitIndex,
+                lastIndex,
+                matchIndexes,
+                members,
+                membersIndex,
+                OpenSlots.NONE);
+    }
 
     /** The status of an engine whose membership never changes. */
     public EngineStatus(

@@ -77,7 +77,8 @@ final class PaxosBearings implements Bearings {
                         .map(it -> it.peers.learned())
                         .orElse(Collections.emptySortedMap()),
                 members(),
-                roles.learner().configuration().slot());
+                roles.learner().configuration().slot(),
+                roles.acceptor().open.above(commitIndex()));
     }
 
     /** Tells the operator of a new role or leader. */

@@ -2,6 +2,7 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.OpenSlots;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,11 @@ final class SlotWindow {
     /** The highest slot with a value; 0 if there is none. */
     long last() {
         return slots.isEmpty() ? 0 : slots.lastKey();
+    }
+
+    /** Counts the values and the gaps, if all values lie above a slot. */
+    OpenSlots above(long slot) {
+        return new OpenSlots(slots.size(), Math.max(0, last() - slot) - slots.size());
     }
 
     void put(Held held) {

@@ -14,6 +14,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.OpenSlots;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
@@ -69,7 +70,9 @@ final class CensusTest {
                         9_000,
                         9_000,
                         new TreeMap<>(Map.of(N2, 9_000 - lag)),
-                        Members.NONE);
+                        Members.NONE,
+                        0,
+                        new OpenSlots(5, 1));
         var underway = new Underway(0, 0, 3, 2, 0, List.of(), Optional.empty(), 0);
         var replica = new ReplicaStatus(engine, 9_000, 1, 0, HistoryStatus.WHOLE, underway);
         return new GroupReading(
@@ -99,6 +102,8 @@ final class CensusTest {
     void workAddsUpAndTheLogIsThatOfTheFirstGroup() {
         groups.set(1, group(2, Role.CANDIDATE, 0));
         assertEquals(200, read("server_watches"));
+        assertEquals(500, read("paxos_open_slots"));
+        assertEquals(100, read("paxos_missing_slots"));
         assertEquals(99, read("groups_led"));
         assertEquals(1, read("groups_leaderless"));
         assertEquals(1, read("server_has_leader"));

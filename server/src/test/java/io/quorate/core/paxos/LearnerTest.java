@@ -7,6 +7,7 @@ import static io.quorate.core.paxos.Legislator.voters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.OpenSlots;
 import io.quorate.core.paxos.PaxosMessage.Values;
 import io.quorate.core.paxos.PaxosMessage.Want;
 
@@ -79,5 +80,16 @@ class LearnerTest {
         n1.hears(2, accept(4, 0, value(4, 2)));
         n1.hears(2, accept(4, 4, value(4, 4)));
         assertEquals(List.of(new Want(new Span(1, 3))), n1.told(2, Want.class));
+    }
+
+    @Test
+    void theStatusCountsOpenSlotsAndTheGapsBelowThem() {
+        n1.hears(2, accept(4, 1, OPENING));
+        assertEquals(OpenSlots.NONE, n1.status().openSlots());
+        n1.hears(2, accept(4, 1, value(4, 3)));
+        n1.hears(2, accept(4, 1, value(4, 6)));
+        assertEquals(new OpenSlots(2, 3), n1.status().openSlots());
+        n1.hears(2, accept(4, 3, value(4, 2)));
+        assertEquals(new OpenSlots(1, 2), n1.status().openSlots());
     }
 }

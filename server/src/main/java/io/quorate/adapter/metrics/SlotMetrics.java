@@ -1,0 +1,26 @@
+package io.quorate.adapter.metrics;
+
+import io.quorate.core.engine.OpenSlots;
+
+import java.util.function.Supplier;
+
+/** The open slots of all groups under Paxos together. */
+final class SlotMetrics {
+
+    private SlotMetrics() {}
+
+    static void bindTo(Meters meters, Supplier<Census> census) {
+        meters.gauge(
+                "quorate.paxos.open.slots",
+                "Slots that this node has accepted and not learned",
+                () -> census.get().sum(group -> slots(group).accepted()));
+        meters.gauge(
+                "quorate.paxos.missing.slots",
+                "Slots below those in which it holds no value",
+                () -> census.get().sum(group -> slots(group).missing()));
+    }
+
+    private static OpenSlots slots(GroupReading group) {
+        return group.replica().engine().openSlots();
+    }
+}
