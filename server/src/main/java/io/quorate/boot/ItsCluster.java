@@ -39,7 +39,7 @@ final class ItsCluster {
             if (known.isPresent()) return config.inCluster(known.getAsLong());
             List<String> members =
                     config.cluster().join().stream().map(HostPort::toString).toList();
-            return config.inCluster(ClusterIds.ask(members));
+            return config.inCluster(ClusterIds.ask(members, config.consensus().engine()));
         } catch (IOException refused) {
             throw new CannotStart("cannot join: " + refused.getMessage(), refused);
         }

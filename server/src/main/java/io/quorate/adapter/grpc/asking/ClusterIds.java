@@ -4,8 +4,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
+import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
 
 import java.io.IOException;
@@ -27,9 +29,11 @@ public final class ClusterIds {
      * Asks one address after the other. Blocks.
      *
      * @param addresses client addresses of members, {@code host:port}
-     * @throws IOException if none answers; the message has the reason for each
+     * @param engine that of the node that wants to join
+     * @throws IOException if none answers, with the reason for each, or the cluster has another
+     *     engine
      */
-    public static long ask(List<String> addresses) throws IOException {
+    public static long ask(List<String> addresses, EngineKind engine) throws IOException {
         var said = new StringBuilder();
         for (String address : addresses) {
             ManagedChannel channel =
@@ -37,11 +41,12 @@ public final class ClusterIds {
                             .usePlaintext()
                             .build();
             try {
-                return ClusterGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                        .status(StatusRequest.getDefaultInstance())
-                        .getHeader()
-                        .getClusterId();
+                StatusResponse member =
+                        ClusterGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                                .status(StatusRequest.getDefaultInstance());
+                requireEngine(member.getEngine(), engine);
+                return member.getHeader().getClusterId();
             } catch (StatusRuntimeException refused) {
                 Status status = refused.getStatus();
                 said.append(said.isEmpty() ? "" : "; ").append(address).append(": ");
@@ -51,5 +56,13 @@ public final class ClusterIds {
             }
         }
         throw new IOException("no member answers (" + said + ")");
+    }
+
+    /** The members would refuse the node, and its new directory would keep the wrong engine. */
+    private static void requireEngine(String ofCluster, EngineKind own) throws IOException {
+        if (ofCluster.equals(own.word())) return;
+        throw new IOException(
+                "the cluster runs engine '%s', not '%s': start this node with --engine %s"
+                        .formatted(ofCluster, own.word(), ofCluster));
     }
 }

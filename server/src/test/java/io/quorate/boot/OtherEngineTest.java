@@ -1,0 +1,143 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.OpenSlots;
+import io.quorate.core.engine.Promise;
+import io.quorate.replica.journal.Append;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.StatusRequest;
+import io.quorate.v1.StatusResponse;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Where the start of a node depends on {@code --engine}. */
+final class OtherEngineTest {
+
+    private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202,n3=127.0.0.1:7203";
+
+    @TempDir Path directory;
+
+    private KvdConfig config(String engine, String... more) {
+        var flags = new ArrayList<>(List.of(more));
+        flags.addAll(List.of("--id", "n1", "--engine", engine, "--journal-segment-size", "8MiB"));
+        flags.addAll(List.of("--data-dir", directory.toString()));
+        return assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+    }
+
+    private KvdConfig member(String engine) {
+        return config(engine, "--initial-cluster", MEMBERS);
+    }
+
+    /** Leaves a directory that holds these slots. */
+    private void accept(String engine, long... slots) throws Exception {
+        var records = new ArrayList<Durable>();
+        records.add(new Durable.Promised(new Promise(4, Optional.of(new NodeId("n2")))));
+        for (long slot : slots) records.add(new Durable.Written(List.of(Entry.noOp(4, slot))));
+        Storage storage = Storage.open(member(engine), StoreListener.NOBODY);
+        storage.journal().write(List.of(new Append(GroupId.FIRST, records)));
+        storage.journal().close();
+        storage.close();
+    }
+
+    private Map<Path, Bytes> files() throws IOException {
+        var files = new TreeMap<Path, Bytes>();
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path file : all.filter(Files::isRegularFile).toList())
+                files.put(file, Bytes.wrap(Files.readAllBytes(file)));
+        }
+        return files;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft, paxos", "paxos, raft"})
+    void aDirectoryOfTheOtherEngineIsRefusedAndLeftAsItIs(String made, String given)
+            throws Exception {
+        accept(made, 1, 2);
+        Map<Path, Bytes> before = files();
+        var refused =
+                assertThrows(
+                        CannotStart.class, () -> Storage.open(member(given), StoreListener.NOBODY));
+        assertTrue(refused.getMessage().contains("made with --engine " + made), refused::toString);
+        assertThrows(CannotStart.class, () -> SoleSurvivor.make(member(given)));
+        assertEquals(before, files());
+    }
+
+    @Test
+    void aNodeDoesNotJoinAClusterOfTheOtherEngine() throws Exception {
+        Server cluster =
+                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                        .addService(new OfPaxos())
+                        .build()
+                        .start();
+        try {
+            String address = "127.0.0.1:" + cluster.getPort();
+            var refused =
+                    assertThrows(
+                            CannotStart.class,
+                            () -> ItsCluster.of(config("raft", "--join", address)));
+            assertTrue(refused.getMessage().endsWith("with --engine paxos"), refused::toString);
+            assertEquals(7, ItsCluster.of(config("paxos", "--join", address)).cluster().id());
+        } finally {
+            cluster.shutdownNow();
+        }
+    }
+
+    private static final class OfPaxos extends ClusterGrpc.ClusterImplBase {
+
+        @Override
+        public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
+            var status = StatusResponse.newBuilder().setEngine("paxos");
+            status.getHeaderBuilder().setClusterId(7);
+            call.onNext(status.build());
+            call.onCompleted();
+        }
+    }
+
+    @Test
+    void aSoleSurvivorUnderPaxosHasLearnedItsSlotsUpToTheFirstGap() throws Exception {
+        accept("paxos", 1, 2, 4, 5);
+        KvdConfig config = member("paxos");
+        String said = SoleSurvivor.make(config);
+        assertTrue(said.contains("up to entry 2 "), said);
+
+        Storage storage = Storage.open(config, StoreListener.NOBODY);
+        Engine engine =
+                PaxosParts.engine(
+                        config.id(), config.consensus(), storage.recovered(), LogMemory.defaults());
+        storage.journal().close();
+        storage.close();
+        assertEquals(3, engine.status().commitIndex());
+        assertEquals(OpenSlots.NONE, engine.status().openSlots());
+        assertEquals(Set.of(config.id()), engine.status().members().ids());
+    }
+}
