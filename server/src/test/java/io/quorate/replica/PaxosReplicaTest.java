@@ -3,7 +3,11 @@ package io.quorate.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
@@ -48,5 +52,41 @@ final class PaxosReplicaTest extends ReplicaContract {
         cluster.runUntil("an answer", write::isAnswered);
         assertEquals(Optional.of(new Outcome.Put(2)), write.outcome());
         assertTrue(deposed.status().engine().round() > round);
+    }
+
+    @Test
+    void aWriteThatTurnsUpAfterItsNumberedRepetitionIsDoneOnce() {
+        ReplicaCluster cluster = cluster(Limits.defaults());
+        var register = new Command.RegisterClient(600_000_000_000L, Command.Order.BY_SEQUENCE);
+        long client = ((Outcome.Registered) done(cluster, register)).client();
+        var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.utf8("v"));
+        var once = new Command.Once(client, 1, 1, CommandCodec.encode(put));
+
+        ReplicaMember first = cluster.leader();
+        cluster.disturb(_ -> ReplicaCluster.Fate.LOST);
+        for (int i = 0; i < 20; i++) cluster.put(first, "before", "it");
+        first.post(new Arrival.Write(CommandCodec.encode(once), new WriteRecord()));
+        cluster.run(10);
+        long slot = first.status().engine().lastIndex();
+        first.crash();
+
+        cluster.disturb(_ -> ReplicaCluster.Fate.IN_TIME);
+        assertEquals(new Outcome.Put(1), done(cluster, once));
+        ReplicaMember second = cluster.leader();
+        assertTrue(second.status().appliedIndex() < slot);
+        second.crash();
+
+        first.start();
+        cluster.runUntil("the old slots", () -> first.status().appliedIndex() > slot);
+        assertEquals(1, first.status().revision());
+    }
+
+    private static Outcome done(ReplicaCluster cluster, Command command) {
+        ReplicaMember leader = cluster.leader();
+        cluster.run(20);
+        var answer = new WriteRecord();
+        leader.post(new Arrival.Write(CommandCodec.encode(command), answer));
+        cluster.runUntil("an answer", answer::isAnswered);
+        return answer.outcome().orElseThrow();
     }
 }
