@@ -31,6 +31,7 @@ final class ClusterConsole implements Console {
     private final NodeId self;
     private final String clusterId;
     private final String version;
+    private final String roundWord;
     private final OwnClient client;
     private final KeyBrowser browser;
     private final OwnWrites writes;
@@ -48,6 +49,7 @@ final class ClusterConsole implements Console {
         this.self = config.id();
         this.clusterId = "%016x".formatted(config.cluster().id());
         this.version = Version.current();
+        this.roundWord = config.consensus().engine().roundWord();
         this.client = client;
         this.writes = new OwnWrites(client);
         this.takesChanges = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
@@ -101,6 +103,7 @@ final class ClusterConsole implements Console {
                         .field("node", self.name())
                         .field("cluster", clusterId)
                         .field("version", version)
+                        .field("roundWord", roundWord)
                         .field("writes", takesChanges);
         load(json.object("load"), metrics.load()).end();
         Census now = census.get();
@@ -167,6 +170,7 @@ final class ClusterConsole implements Console {
                 .field("syncMicros", said.journalSyncMicros())
                 .field("digest", said.digest())
                 .field("phase", said.phase())
+                .field("writeQuorum", said.writeQuorum())
                 .field("version", said.version());
     }
 

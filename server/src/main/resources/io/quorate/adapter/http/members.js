@@ -71,13 +71,23 @@ function names(members) {
   return members.map(one => one.id).join(" and ");
 }
 
+// How many voters a write needs, and an election. Under Paxos, the member that has learned most may
+// name a smaller write quorum, and an election then needs more than a majority.
+function quorums(members, voters) {
+  const [newest] = members.filter(one => one.up).sort((a, b) => b.commit - a.commit);
+  const majority = Math.floor(voters / 2) + 1;
+  const toWrite = Math.min(majority, newest?.writeQuorum || majority);
+  return {toWrite, toElect: Math.max(majority, voters - toWrite + 1)};
+}
+
 // The condition of the cluster in a word, and a sentence that says what it means for clients.
 function judged(members, leader, trouble) {
   const voters = members.filter(one => one.standing === "voter");
   const down = members.filter(one => !one.up);
   const votersUp = voters.filter(one => one.up).length;
-  const isQuorate = votersUp > voters.length / 2;
-  const needed = Math.floor(voters.length / 2) + 1;
+  const {toWrite, toElect} = quorums(members, voters.length);
+  const needed = leader ? toWrite : toElect;
+  const isQuorate = votersUp >= needed;
   const missing = `Only ${votersUp} of ${voters.length} voters ${votersUp === 1 ? "answers" : "answer"}. `
     + `Until ${needed} do, the cluster takes no writes, and you can read only what this node has.`;
   if (!leader) {
@@ -91,10 +101,11 @@ function judged(members, leader, trouble) {
   }
   if (trouble) return ["partly down", "bad", trouble];
   if (down.length) {
-    const spare = votersUp - needed;
+    const spare = votersUp - toElect;
+    const next = votersUp > toWrite ? "the leader" : "another";
     return ["degraded", "warn", `${names(down)} ${down.length === 1 ? "does" : "do"} not answer. `
       + "Everything works"
-      + (spare > 0 ? `, and ${spare} more may fail.` : "; if another fails, writes stop.")];
+      + (spare > 0 ? `, and ${spare} more may fail.` : `; if ${next} fails, writes stop.`)];
   }
   return ["healthy", "good", ""];
 }
@@ -109,6 +120,8 @@ export function showMembers(now, before) {
   const [leader] = up.filter(one => one.role === "leader").sort((a, b) => b.term - a.term);
   const revision = most(one => one.revision);
   write("n-leader", leader ? leader.id : "none", leader ? "" : "bad");
+  const round = now.roundWord[0].toUpperCase() + now.roundWord.slice(1);
+  for (const id of ["round-title", "round-column"]) byId(id).textContent = round;
   write("n-term", whole(most(one => one.term)));
   write("n-revision", whole(revision));
   if (before && now.at > before.at) {

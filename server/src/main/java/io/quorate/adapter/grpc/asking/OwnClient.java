@@ -87,6 +87,7 @@ public final class OwnClient implements AutoCloseable {
             String digest,
             String version,
             String phase,
+            int writeQuorum,
             List<Peer> peers) {}
 
     /** A member's description of another member or of itself. */
@@ -127,6 +128,7 @@ public final class OwnClient implements AutoCloseable {
                 HexFormat.of().formatHex(said.getDigest().toByteArray()),
                 said.getVersion(),
                 word(said.getPhase().name().replace("MEMBERSHIP_", "")),
+                said.getWriteQuorum(),
                 said.getMembersList().stream().map(OwnClient::peer).toList());
     }
 

@@ -1,0 +1,52 @@
+package io.quorate.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.nio.file.Path;
+
+/** The console of a node under Paxos, in a real browser. */
+class ConsolePaxosIT {
+
+    private final Path program = Tool.of("chromium", "chromium");
+    private final Path directory = Distribution.freshDirectory("console-paxos-browser");
+
+    @Test
+    @Timeout(300)
+    void itSpeaksOfBallotsAndCountsByTheWriteQuorum() {
+        try (var cluster = LocalCluster.started("console-paxos", 1, "--engine", "paxos")) {
+            String page = "http://" + cluster.awaitLeader().httpAddress() + "/console";
+            try (var browser = new Chromium(program, directory, page, "light")) {
+                browser.await(textOf("state") + " === 'healthy'");
+                assertEquals("Ballot", browser.evaluate(textOf("round-title")));
+
+                showFiveVoters(browser, 2, "leader");
+                browser.await(textOf("notice") + ".includes('if another fails, writes stop')");
+                showFiveVoters(browser, 4, "leader");
+                browser.await(textOf("notice") + ".includes('if the leader fails, writes stop')");
+                showFiveVoters(browser, 3, "candidate");
+                browser.await(textOf("notice") + ".includes('Until 4 do')");
+            }
+        }
+    }
+
+    /** From now on the page reads five copies of the member, with a write quorum of two. */
+    private static void showFiveVoters(Chromium browser, int up, String role) {
+        browser.evaluate(
+                """
+                window.parse ??= JSON.parse, JSON.parse = text => parse(text, (key, value) =>
+                  key === 'writeQuorum' ? 2
+                  : key === 'members' ? [0, 1, 2, 3, 4].map(i =>
+                    ({...value[0], id: 'm' + i, up: i < %d, role: i ? 'follower' : '%s'}))
+                  : value)
+                """
+                        .formatted(up, role)
+                        .replace('\n', ' '));
+    }
+
+    private static String textOf(String id) {
+        return "document.getElementById('" + id + "').textContent";
+    }
+}
