@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,11 +95,9 @@ final class OtherEngineTest {
 
     @Test
     void aNodeDoesNotJoinAClusterOfTheOtherEngine() throws Exception {
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         Server cluster =
-                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                        .addService(new OfPaxos())
-                        .build()
-                        .start();
+                NettyServerBuilder.forAddress(anyPort).addService(new OfPaxos()).build().start();
         try {
             String address = "127.0.0.1:" + cluster.getPort();
             var refused =
