@@ -11,7 +11,7 @@ import java.util.List;
 /** The simulator under Paxos in every build. Its seeds are always the same. */
 final class PaxosSimulationTest {
 
-    private static final int SEEDS = 30;
+    private static final int SEEDS = 500;
     private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     @Test
