@@ -3,7 +3,6 @@ package io.quorate.client;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The registrations of a client that writes exactly once: one with each group that it writes to,
@@ -20,20 +19,11 @@ final class Enrolment {
     }
 
     Inquiry<Registration> in(Group group) {
-        return byGroup.computeIfAbsent(
-                group.number(),
-                number ->
-                        new Inquiry<>(
-                                group.core(),
-                                (deadline, answer) -> register(group, deadline, answer)));
+        return byGroup.computeIfAbsent(group.number(), number -> group.registrations().take());
     }
 
-    private void register(Group group, long deadlineNanos, Completion<Registration> answer) {
-        Consumer<Registration> take =
-                registration -> {
-                    if (group.number() == Groups.FIRST) inFirst = Optional.of(registration);
-                    answer.succeeded(registration);
-                };
-        group.registrations().take(deadlineNanos, take, answer::failed);
+    /** A call has got the registration with a group. */
+    void registered(Group group, Registration there) {
+        if (group.number() == Groups.FIRST) inFirst = Optional.of(there);
     }
 }

@@ -6,8 +6,6 @@ import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.RegisterClientRequest;
 
 import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The registrations of this client with one group. The group's table serves all clients, so one
@@ -16,10 +14,11 @@ import java.util.function.Consumer;
  */
 final class Registrations {
 
-    /** How many places one client takes; simultaneous calls may take a few more. */
+    /** How many places one client takes. */
     static final int PLACES_MAX = 16;
 
-    private final ArrayDeque<Registration> known = new ArrayDeque<>();
+    /** Those that are not answered yet count too, because any number of calls may come at once. */
+    private final ArrayDeque<Inquiry<Registration>> places = new ArrayDeque<>();
 
     private final Group group;
 
@@ -27,35 +26,28 @@ final class Registrations {
         this.group = group;
     }
 
-    /** Makes a registration, or shares one if there are enough. */
-    void take(long deadlineNanos, Consumer<Registration> then, Consumer<KvException> failed) {
-        shared().ifPresentOrElse(then, () -> register(deadlineNanos, then, failed));
+    /** A new registration, or a shared one if there are enough. It is made when a call needs it. */
+    Inquiry<Registration> take() {
+        places.removeIf(place -> place.known().filter(Registration::isOver).isPresent());
+        Inquiry<Registration> next =
+                places.size() < PLACES_MAX
+                        ? new Inquiry<>(group.core(), this::register)
+                        : places.remove();
+        places.add(next);
+        return next;
     }
 
-    /** An existing registration to share; empty if the client should make another. */
-    private Optional<Registration> shared() {
-        known.removeIf(Registration::isOver);
-        if (known.size() < PLACES_MAX) return Optional.empty();
-        Registration next = known.remove();
-        known.add(next);
-        return Optional.of(next);
-    }
-
-    private void register(
-            long deadlineNanos, Consumer<Registration> then, Consumer<KvException> failed) {
+    private void register(long deadlineNanos, Completion<Registration> answer) {
         Completion<Registered> adding =
                 new Completion<>() {
                     @Override
                     public void succeeded(Registered made) {
-                        Registration added =
-                                new Registration(group, made.id(), made.ttlMs()).kept();
-                        known.add(added);
-                        then.accept(added);
+                        answer.succeeded(new Registration(group, made.id(), made.ttlMs()).kept());
                     }
 
                     @Override
                     public void failed(KvException why) {
-                        failed.accept(why);
+                        answer.failed(why);
                     }
                 };
         var method = ClientsGrpc.getRegisterMethod();

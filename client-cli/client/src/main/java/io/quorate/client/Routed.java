@@ -107,6 +107,7 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
     }
 
     private void registered(Registration there) {
+        enrolment.orElseThrow().registered(group, there);
         registration = Optional.of(there);
         leave();
     }

@@ -12,6 +12,10 @@ import io.quorate.v1.RequestContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
 /** How a client makes itself known, so that its writes are done once. */
 @Timeout(60)
 final class RegistrationTest extends ClientCases {
@@ -24,6 +28,24 @@ final class RegistrationTest extends ClientCases {
         KvClient client = client();
         for (int i = 0; i < 100; i++) client.exactlyOnce().put(KEY, VALUE);
         assertEquals(PLACES_MAX, cluster.registered());
+    }
+
+    /**
+     * In each further group, a write registers by itself, and its caller does not wait for that.
+     */
+    @Test
+    void writesThatComeAtOnceTakeNoMorePlaces() {
+        KvClient client = client();
+        List<KvClient> requests = Stream.generate(client::exactlyOnce).limit(100).toList();
+        var puts = new CompletableFuture<List<CompletableFuture<PutResult>>>();
+        client.execute(
+                () ->
+                        puts.complete(
+                                requests.stream()
+                                        .map(once -> once.inGroup(2).putAsync(KEY, VALUE))
+                                        .toList()));
+        puts.join().forEach(CompletableFuture::join);
+        assertEquals(2 * PLACES_MAX, cluster.registered());
     }
 
     @Test
