@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The context of the last answer for each key that a session has used lately. Thread-safe. */
 final class KnownContexts {
@@ -16,13 +18,16 @@ final class KnownContexts {
 
     private record Place(String keyspace, Bytes key) {}
 
-    private final Map<Place, KeyContext> contexts = new LinkedHashMap<>();
+    private record Known(int ring, KeyContext context) {}
+
+    private final Map<Place, Known> contexts = new LinkedHashMap<>();
 
     /** Those that a range has shown since. It has no contexts, and may have shown newer values. */
     private final Set<Place> shownSince = new HashSet<>();
 
     synchronized KeyContext of(String keyspace, Bytes key) {
-        return contexts.getOrDefault(new Place(keyspace, key), KeyContext.NONE);
+        Known known = contexts.get(new Place(keyspace, key));
+        return known == null ? KeyContext.NONE : known.context();
     }
 
     /** None if the session may have seen more than it covers. The delete then reads first. */
@@ -43,27 +48,38 @@ final class KnownContexts {
         shownSince.remove(gone);
     }
 
-    private synchronized void note(Place place, KeyContext context) {
+    /** A context is worthless if it is of an earlier keyspace with this name. */
+    private synchronized void forgetUnlessIn(Optional<Integer> group, Place place) {
+        Known known = contexts.get(place);
+        if (known != null && !group.equals(Optional.of(known.ring()))) forget(place);
+    }
+
+    private synchronized void note(Place place, Header answer) {
         forget(place);
-        if (!context.equals(KeyContext.NONE)) contexts.put(place, context);
+        if (answer.context().equals(KeyContext.NONE)) return;
+        contexts.put(place, new Known(answer.group(), answer.context()));
         if (contexts.size() > KEYS_MAX) forget(contexts.keySet().iterator().next());
     }
 
-    /** Notes the context of a call's answer before the caller gets it. */
-    <T extends Answer> Completion<T> noting(String keyspace, Bytes key, Completion<T> caller) {
+    /**
+     * Notes the context of a call's answer before the caller gets it.
+     *
+     * @param group tells on the event loop where the keyspace lives now, if the client knows that
+     */
+    <T extends Answer> Completion<T> noting(
+            String keyspace, Bytes key, Supplier<Optional<Integer>> group, Completion<T> caller) {
         var place = new Place(keyspace, key);
         return new Completion<>() {
             @Override
             public void succeeded(T result) {
-                note(place, result.header().context());
+                note(place, result.header());
                 caller.succeeded(result);
             }
 
             @Override
             public void failed(KvException why) {
-                why.ofRing().ifPresent(header -> note(place, header.context()));
-                // The context may be of an earlier keyspace with this name.
-                if (why.reason() == Reason.INVALID) forget(place);
+                why.ofRing().ifPresent(header -> note(place, header));
+                if (why.reason() == Reason.INVALID) forgetUnlessIn(group.get(), place);
                 caller.failed(why);
             }
         };

@@ -6,6 +6,7 @@ import io.quorate.client.core.Guarantee;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -126,15 +127,29 @@ public final class Session implements Kv {
     /** Only the member knows which writes an answer depends on, so its token counts. */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
-            merge(after.token());
+            floors.updateAndGet(mine -> following(mine, after.token().floors()));
         }
+    }
+
+    /**
+     * As in {@link Floors#afterRead}: an answer of an earlier epoch changes nothing, and one of
+     * another cluster or a later epoch begins a new session.
+     */
+    private static Floors following(Floors mine, Floors answered) {
+        if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;
+        boolean goesOn =
+                answered.clusterId() == mine.clusterId() && answered.epoch() == mine.epoch();
+        return goesOn ? mine.join(answered) : answered;
     }
 
     /** Makes a call for one key, and also records its context. */
     private <T extends Answer> CompletableFuture<T> keyed(
             Bytes key, Consumer<T> note, BiFunction<Calls, Completion<T>, Undertaking> call) {
         String keyspace = client.options().keyspace();
-        return noted(note, (calls, end) -> call.apply(calls, contexts.noting(keyspace, key, end)));
+        Supplier<Optional<Integer>> group = () -> client.core.routes().known(keyspace);
+        return noted(
+                note,
+                (calls, end) -> call.apply(calls, contexts.noting(keyspace, key, group, end)));
     }
 
     private KeyContext seen(Bytes key) {
