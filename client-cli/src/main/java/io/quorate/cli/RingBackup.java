@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -116,7 +115,7 @@ final class RingBackup {
     }
 
     private KvClient reading(int r, KvClient from) {
-        var unconfirmed = new QuorumOptions(OptionalInt.of(r), OptionalInt.empty(), false, true);
+        var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
         return from.with(from.options().withQuorum(unconfirmed)).keyspace(keyspace);
     }
 }

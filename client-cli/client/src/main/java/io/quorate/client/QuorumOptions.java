@@ -22,4 +22,24 @@ public record QuorumOptions(
     public static QuorumOptions of(int r, int w) {
         return new QuorumOptions(OptionalInt.of(r), OptionalInt.of(w), false, false);
     }
+
+    /** The same with this R. */
+    public QuorumOptions withR(int replicas) {
+        return new QuorumOptions(OptionalInt.of(replicas), w, isSloppy, repairsInBackground);
+    }
+
+    /** The same with this W. */
+    public QuorumOptions withW(int replicas) {
+        return new QuorumOptions(r, OptionalInt.of(replicas), isSloppy, repairsInBackground);
+    }
+
+    /** The same, and hints count toward W. */
+    public QuorumOptions sloppy() {
+        return new QuorumOptions(r, w, true, repairsInBackground);
+    }
+
+    /** The same, and a read answers before it has repaired the replicas. */
+    public QuorumOptions withBackgroundRepair() {
+        return new QuorumOptions(r, w, isSloppy, true);
+    }
 }

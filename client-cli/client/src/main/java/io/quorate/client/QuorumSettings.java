@@ -33,6 +33,21 @@ public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, C
                 OptionalInt.of(copies), OptionalInt.of(r), OptionalInt.of(w), Conflict.SIBLINGS);
     }
 
+    /** The same with this number of replicas. */
+    public QuorumSettings withCopies(int replicas) {
+        return new QuorumSettings(OptionalInt.of(replicas), r, w, conflict);
+    }
+
+    /** The same with this R. */
+    public QuorumSettings withR(int replicas) {
+        return new QuorumSettings(copies, OptionalInt.of(replicas), w, conflict);
+    }
+
+    /** The same with this W. */
+    public QuorumSettings withW(int replicas) {
+        return new QuorumSettings(copies, r, OptionalInt.of(replicas), conflict);
+    }
+
     /** The same with another rule for conflicts. */
     public QuorumSettings with(Conflict rule) {
         return new QuorumSettings(copies, r, w, rule);
