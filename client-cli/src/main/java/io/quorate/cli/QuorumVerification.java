@@ -23,12 +23,13 @@ final class QuorumVerification {
         Verdicts verdicts;
         try (var _ = Progress.show(streams, "verify", run::soFar)) {
             verdicts = new Verdicts(run.run(), Anomaly::operations);
-        }
-        if (run.leftBehind().isPresent()) {
-            streams.err()
-                    .printf(
-                            "kvctl verify: %s; run 'kvctl keyspace delete %s'.%n",
-                            Failures.cause(run.leftBehind().get()), keyspace);
+        } finally {
+            if (run.leftBehind().isPresent()) {
+                streams.err()
+                        .printf(
+                                "kvctl verify: %s; run 'kvctl keyspace delete %s'.%n",
+                                Failures.cause(run.leftBehind().get()), keyspace);
+            }
         }
         if (command.wantsJson()) {
             var json =

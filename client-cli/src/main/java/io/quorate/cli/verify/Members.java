@@ -23,20 +23,55 @@ final class Members implements AutoCloseable {
 
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** How many clients one member gets at most, because each has a thread until the end. */
+    static final int CLIENTS_MAX = 32;
+
     /** One member. */
     static final class Member {
 
-        private final KvClient client;
+        private final KvClient.Builder opener;
         private final AtomicLong restsUntil;
 
-        private Member(KvClient client, long nowNanos) {
-            this.client = client;
+        /** Calls may still be under way in those that were replaced. */
+        private final List<KvClient> opened = new ArrayList<>();
+
+        private volatile KvClient client;
+
+        /** The member that answered the client first; empty until one has. */
+        private String node;
+
+        private Member(KvClient.Builder opener, long nowNanos) {
+            this.opener = opener;
             this.restsUntil = new AtomicLong(nowNanos);
+            open();
+        }
+
+        private synchronized void open() {
+            client = opener.build();
+            opened.add(client);
+            node = "";
+        }
+
+        /**
+         * Replaces a client that has gone to another member while this one was down, because it
+         * would stay there. A new client knows no other member until this one has answered it.
+         *
+         * @param asked what {@link #client} returned
+         */
+        synchronized void answered(KvClient asked, String by) {
+            if (asked != client) return;
+            if (node.isEmpty()) node = by;
+            if (!by.equals(node) && opened.size() < CLIENTS_MAX) open();
+        }
+
+        private synchronized void close() {
+            opened.forEach(KvClient::close);
         }
 
         /** The client for reads of a level. */
         KvClient at(Consistency level) {
-            return client.with(client.options().withConsistency(level));
+            KvClient now = client;
+            return now.with(now.options().withConsistency(level));
         }
 
         KvClient client() {
@@ -67,8 +102,7 @@ final class Members implements AutoCloseable {
             var one =
                     KvClient.builder()
                             .endpoints(List.of(address))
-                            .options(client.options().withTimeout(timeout))
-                            .build();
+                            .options(client.options().withTimeout(timeout));
             members.add(new Member(one, nowNanos));
         }
     }
@@ -99,6 +133,6 @@ final class Members implements AutoCloseable {
 
     @Override
     public void close() {
-        for (Member member : members) member.client.close();
+        for (Member member : members) member.close();
     }
 }

@@ -70,7 +70,7 @@ final class QuorumCaller {
     private Known get(String key) {
         int r = 1 + random.nextInt(copies);
         long begun = System.nanoTime();
-        Siblings found = ask(r, store -> store.siblings(Bytes.utf8(key)));
+        Siblings found = ask(r, store -> store.siblings(Bytes.utf8(key)), Siblings::header);
         List<String> values = found.values().stream().map(QuorumCaller::text).toList();
         history.accept(
                 new Access(Access.Kind.GET, key, session, r, begun, System.nanoTime(), "", values));
@@ -113,7 +113,7 @@ final class QuorumCaller {
                                 value,
                                 old.values());
         try {
-            Header done = ask(w, call);
+            Header done = ask(w, call, Function.identity());
             history.accept(storedBy.apply(w));
             return done;
         } catch (OutcomeUnknownException | DoneException unsure) {
@@ -122,12 +122,15 @@ final class QuorumCaller {
         }
     }
 
-    private <T> T ask(int replicas, Function<Kv, T> call) {
+    private <T> T ask(int replicas, Function<Kv, T> call, Function<T, Header> header) {
         Members.Member member = members.pick(random.nextInt(members.size()), System.nanoTime());
-        KvClient client = QuorumRun.asking(replicas, member.client());
+        KvClient asked = member.client();
+        KvClient client = QuorumRun.asking(replicas, asked);
         Session continued = client.session(token);
         try {
-            return call.apply(session == 0 ? client : continued);
+            T answer = call.apply(session == 0 ? client : continued);
+            member.answered(asked, header.apply(answer).node());
+            return answer;
         } catch (KvException why) {
             if (why.reason() == Reason.UNREACHABLE) member.failed(System.nanoTime());
             throw why;

@@ -1,13 +1,18 @@
 package io.quorate.cli.verify;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.DoneException;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
 import io.quorate.client.RangeQuery;
+import io.quorate.client.core.Reason;
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.Verdict;
 import io.quorate.verify.causal.Access;
@@ -83,19 +88,31 @@ public final class QuorumRun {
      * @throws KvException if the run could not begin
      */
     public List<Finding> run() {
-        var made =
-                client.keyspaces()
-                        .createQuorum(keyspace, KeyspaceLimits.NONE, QuorumSettings.DEFAULT);
-        int copies = made.keyspace().ring().orElseThrow().copies();
+        int copies = create().ring().orElseThrow().copies();
         try (var members = new Members(client, settings.addresses(), System.nanoTime())) {
             load(members, copies);
             return judge(members, copies);
         } finally {
-            try {
-                client.keyspaces().delete(keyspace);
-            } catch (KvException why) {
-                leftBehind = Optional.of(why);
-            }
+            delete();
+        }
+    }
+
+    private Keyspace create() {
+        try {
+            return client.keyspaces()
+                    .createQuorum(keyspace, KeyspaceLimits.NONE, QuorumSettings.DEFAULT)
+                    .keyspace();
+        } catch (OutcomeUnknownException | DoneException mayExist) {
+            delete();
+            throw mayExist;
+        }
+    }
+
+    private void delete() {
+        try {
+            client.keyspaces().delete(keyspace);
+        } catch (KvException why) {
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind = Optional.of(why);
         }
     }
 
@@ -148,13 +165,13 @@ public final class QuorumRun {
     }
 
     /** Compares what the members show with R=1. Those that do not answer are left out. */
-    private Verdict agreement(Members members) {
+    static Verdict agreement(Members members) {
         long end = System.nanoTime() + AGREEING.toNanos();
         while (true) {
             var shown =
                     IntStream.range(0, members.size())
                             .mapToObj(members::forLastReads)
-                            .flatMap(member -> all(asking(1, member)).stream())
+                            .flatMap(member -> all(atItsEndpoint(member)).stream())
                             .toList();
             if (Set.copyOf(shown).size() == 1) return new Verdict.Holds(shown.size());
             if (shown.isEmpty()) return new Verdict.Undecided("no member answered");
@@ -163,6 +180,11 @@ public final class QuorumRun {
         }
         String why = "they show other values " + AGREEING.toSeconds() + " s after the last write";
         return new Verdict.Violated(List.of(new Anomaly("replicas differ", why, List.of())));
+    }
+
+    /** An eventual read has R=1. Unlike others, it does not go to the member that wrote last. */
+    private static KvClient atItsEndpoint(KvClient member) {
+        return member.with(member.options().withConsistency(Consistency.EVENTUAL));
     }
 
     /** Reads all keys, which shows lost writes. Returns the highest R that worked, or 0. */
