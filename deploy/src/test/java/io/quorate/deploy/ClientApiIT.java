@@ -148,13 +148,23 @@ class ClientApiIT {
     private static Stream<String> breaks(JApiClass of, String member, JApiCompatibility changed) {
         return changed.getCompatibilityChanges().stream()
                 .map(JApiCompatibilityChange::getType)
-                .filter(ClientApiIT::isBreak)
+                .filter(change -> isBreak(of, change))
                 .map(change -> of.getFullyQualifiedName() + " " + member + ": " + change);
     }
 
-    /** Only the client and the generated code implement the interfaces, so these may grow. */
-    private static boolean isBreak(JApiCompatibilityChangeType change) {
-        return change != JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE
-                && !(change.isBinaryCompatible() && change.isSourceCompatible());
+    private static boolean isBreak(JApiClass of, JApiCompatibilityChangeType change) {
+        if (change == JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE) {
+            return isForProgramsToImplement(of.getFullyQualifiedName());
+        }
+        return !(change.isBinaryCompatible() && change.isSourceCompatible());
+    }
+
+    /** As listeners are. Sealed interfaces and those of the generated code may grow. */
+    private static boolean isForProgramsToImplement(String name) {
+        try {
+            return name.startsWith("io.quorate.client.") && !Class.forName(name).isSealed();
+        } catch (ClassNotFoundException gone) {
+            throw new AssertionError(gone);
+        }
     }
 }
