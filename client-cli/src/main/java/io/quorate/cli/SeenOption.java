@@ -24,10 +24,17 @@ final class SeenOption {
         @Override
         public KeyContext convert(String text) {
             try {
-                return KeyContext.parse(text);
-            } catch (IllegalArgumentException mangled) {
-                throw new TypeConversionException("it is no context, or it is cut short");
+                KeyContext seen = KeyContext.parse(text);
+                // No answer has the empty context, and a delete with it would remove all values.
+                if (seen.equals(KeyContext.NONE)) throw mangled();
+                return seen;
+            } catch (IllegalArgumentException unreadable) {
+                throw mangled();
             }
+        }
+
+        private static TypeConversionException mangled() {
+            return new TypeConversionException("it is no context, or it is cut short");
         }
     }
 

@@ -88,7 +88,8 @@ public sealed interface Kv permits KvVerbs, Session {
     CompletableFuture<DeleteResult> deleteAsync(Bytes key);
 
     /**
-     * Removes the values of a key in a quorum keyspace that an earlier answer knew.
+     * Removes the values of a key in a quorum keyspace that an earlier answer knew. With {@link
+     * KeyContext#NONE} it does the same as {@link #delete(Bytes)}.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
