@@ -1,6 +1,7 @@
 package io.quorate.replica.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
@@ -29,6 +30,22 @@ final class QuorumPromise {
             written.set(write.number, r + write.copies > n);
             shown.set(write.number, r + write.shownCopies > n);
             gone.set(write.number, r + write.goneCopies > n);
+        }
+    }
+
+    /**
+     * At most N - W serving replicas lack a write that was done with W copies, also if an older
+     * ring had these. So any read with R + W > N would meet it.
+     */
+    static void requireOfEveryRead(RingCluster cluster, CausalOracle oracle) {
+        if (oracle.hasSilentLoss || oracle.hasRot) return;
+        int n = cluster.ring.settings().copies();
+        List<RingNode> serving = cluster.replicas().stream().filter(RingNode::serves).toList();
+        for (TrueWrite write : oracle.writes) {
+            if (write.copies == 0 || !write.isSafe()) continue;
+            int lacking = 0;
+            for (RingNode replica : serving) if (!oracle.hasForced(replica, write)) lacking++;
+            assertTrue(lacking <= n - write.copies, () -> "a read quorum can miss " + write);
         }
     }
 

@@ -8,6 +8,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Row;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Clock;
+import io.quorate.core.dynamo.Condition;
 import io.quorate.core.dynamo.Ledger;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.core.dynamo.RingLimits;
@@ -156,6 +157,10 @@ final class RingNode {
 
     RingStatus status() {
         return process.orElseThrow().resident.status();
+    }
+
+    boolean serves() {
+        return process.isPresent() && status().condition() == Condition.SERVING;
     }
 
     long count(RingStatus.Count what) {

@@ -96,15 +96,19 @@ final class RingSimulation {
             new RingClient(cluster, oracle, count, FAULTY_MILLIS).beginSession();
         var faults = new RingFaults(cluster, oracle, count);
         faults.goOn();
-        time.pass(FAULTY_MILLIS);
+        passWhileQuorumsMeet(FAULTY_MILLIS);
         faults.heal();
         if (oracle.hasRot) uncoverRot();
-        time.pass(CONVERGENCE_MILLIS);
+        passWhileQuorumsMeet(CONVERGENCE_MILLIS);
         CausalOracle.KEYS.forEach(this::requireConverged);
         time.pass(REST_MILLIS);
         CausalOracle.KEYS.forEach(this::requireConverged);
         requireRest();
         return cluster.hash;
+    }
+
+    private void passWhileQuorumsMeet(long millis) {
+        time.pass(millis, () -> QuorumPromise.requireOfEveryRead(cluster, oracle));
     }
 
     /** A rotten row that nobody reads would wait hours for its scrub. */

@@ -53,6 +53,16 @@ final class Timeline {
         reaches(millis, () -> false);
     }
 
+    /** Also runs a check after each event. */
+    void pass(long millis, Runnable check) {
+        reaches(
+                millis,
+                () -> {
+                    check.run();
+                    return false;
+                });
+    }
+
     /** Runs until something holds, or for so many milliseconds. */
     boolean reaches(long millis, BooleanSupplier goal) {
         long end = nanos + millis * NANOS_PER_MILLI;
