@@ -13,8 +13,7 @@ class AnotherClusterIT {
     void writesReachTheirOwnClusterThoughTheLeadersAddressLeadsToAnother() {
         try (var other = LocalCluster.started("another-cluster-there", 1)) {
             String there = other.endpoints();
-            try (var here =
-                    LocalCluster.started("another-cluster", 3, "--advertise-client", there)) {
+            try (var here = LocalCluster.calm("another-cluster", 3, "--advertise-client", there)) {
                 String leader = here.awaitLeader().id();
                 KvdProcess follower =
                         here.nodes().stream()
@@ -22,8 +21,11 @@ class AnotherClusterIT {
                                 .findFirst()
                                 .orElseThrow();
                 for (String write : new String[] {"put k v", "lock k ls"}) {
-                    Finished done = kvctl(follower.clientAddress(), write.split(" "));
-                    assertEquals(0, done.exitCode(), done.toString());
+                    Finished.run(
+                                    "kvctl",
+                                    ("--endpoints " + follower.clientAddress() + " " + write)
+                                            .split(" "))
+                            .expect(0);
                 }
                 assertEquals(
                         "0", other.kvctl(0, "range", "--count", "--prefix", "").text().strip());
@@ -31,15 +33,5 @@ class AnotherClusterIT {
                 assertEquals("v", here.kvctl(0, "get", "k").text().strip());
             }
         }
-    }
-
-    private static Finished kvctl(String endpoint, String... command) {
-        String[] all = new String[command.length + 4];
-        all[0] = "--endpoints";
-        all[1] = endpoint;
-        all[2] = "--timeout";
-        all[3] = "5s";
-        System.arraycopy(command, 0, all, 4, command.length);
-        return Finished.run("kvctl", all);
     }
 }

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  */
 final class Chromium implements AutoCloseable {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final int POLL_MILLIS = 100;
     private static final Pattern SOCKET =
             Pattern.compile("\"webSocketDebuggerUrl\": *\"([^\"]+)\"");
@@ -44,12 +44,8 @@ final class Chromium implements AutoCloseable {
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private int lastCall;
 
-    /**
-     * Opens a page.
-     *
-     * @param scheme {@code light} or {@code dark}
-     */
-    Chromium(Path program, Path directory, String address, String scheme) {
+    /** Opens a page, in light colours. */
+    Chromium(Path program, Path directory, String address) {
         int port = FreePorts.take();
         try {
             process =
@@ -75,12 +71,17 @@ final class Chromium implements AutoCloseable {
                 http.newWebSocketBuilder()
                         .buildAsync(URI.create(pageSocket(port)), new Listener())
                         .join();
+        prefer("light");
+        go(address);
+    }
+
+    /** Shows pages in the colours of a scheme: {@code light} or {@code dark}. */
+    void prefer(String scheme) {
         call(
                 "Emulation.setEmulatedMedia",
                 "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\""
                         + scheme
                         + "\"}]}");
-        go(address);
     }
 
     private String pageSocket(int port) {
@@ -103,28 +104,38 @@ final class Chromium implements AutoCloseable {
         throw new AssertionError("Chromium does not start within " + DEADLINE);
     }
 
-    /** Goes to an address. */
+    /** Goes to an address, and waits until a new page is there. */
     void go(String address) {
+        await("window.isLeft = true");
         call("Page.navigate", "{\"url\":\"" + address + "\"}");
+        await("!window.isLeft");
     }
 
     /** What an expression of the page comes to, as text. */
     String evaluate(String expression) {
-        String quoted = expression.replace("\\", "\\\\").replace("\"", "\\\"");
-        String answer =
-                call(
-                        "Runtime.evaluate",
-                        "{\"expression\":\"String(" + quoted + ")\",\"returnByValue\":true}");
+        String answer = ask(expression);
         Matcher value = VALUE.matcher(answer);
         if (!value.find()) throw new AssertionError(expression + ": " + answer);
         return value.group(1).replace("\\\"", "\"").replace("\\\\", "\\");
+    }
+
+    private String ask(String expression) {
+        String quoted = expression.replace("\\", "\\\\").replace("\"", "\\\"");
+        return call(
+                "Runtime.evaluate",
+                "{\"expression\":\"String(" + quoted + ")\",\"returnByValue\":true}");
+    }
+
+    private boolean isTrue(String expression) {
+        Matcher value = VALUE.matcher(ask(expression));
+        return value.find() && value.group(1).equals("true");
     }
 
     /** Waits until an expression of the page is true; while the page comes there is none yet. */
     void await(String expression) {
         String tried = "(() => { try { return " + expression + " } catch { return false } })()";
         long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!evaluate(tried).equals("true")) {
+        while (!isTrue(tried)) {
             if (System.nanoTime() - end > 0) {
                 throw new AssertionError(
                         "not within "

@@ -202,7 +202,7 @@ final class ClientManualIT {
             Bytes name = Bytes.utf8("user/7");
             String cookie = show(cluster.client(), Optional.empty(), name, Bytes.utf8("Ann"));
             for (String endpoint : cluster.endpoints()) {
-                try (var server = KvClient.of(endpoint)) {
+                try (var server = PatientClient.of(endpoint)) {
                     Session session = server.session(Token.parse(cookie));
                     assertEquals("Ann", session.get(name).kv().orElseThrow().value().text().get());
                 }
@@ -228,7 +228,7 @@ final class ClientManualIT {
             KvClient client = cluster.client();
             client.put(COLOUR, Bytes.utf8("red"));
             Map<Bytes, Bytes> cache = new ConcurrentHashMap<>();
-            var follower = KvClient.builder().endpoints(cluster.endpoints()).build();
+            var follower = PatientClient.of(String.join(",", cluster.endpoints()));
             var ended = CompletableFuture.runAsync(() -> follow(follower, PREFIX, cache));
             await(cache, Map.of(COLOUR, Bytes.utf8("red")));
             client.put(SIZE, Bytes.utf8("large"));
@@ -248,7 +248,7 @@ final class ClientManualIT {
         void theLoadIsComplete(QuorateCluster cluster) {
             KvClient client = cluster.client();
             var patient = client.with(client.options().withTimeout(Duration.ofMinutes(2)));
-            GetResult last = load(patient).join();
+            GetResult last = load(patient.exactlyOnce()).join();
             assertEquals(Optional.of(value(99_999)), last.kv().map(KeyValue::value));
             assertEquals(100_000, patient.count(RangeQuery.prefix(Bytes.utf8("k"))).count());
         }

@@ -6,7 +6,6 @@ import com.sun.management.UnixOperatingSystemMXBean;
 
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.quorate.client.Bytes;
-import io.quorate.client.KvClient;
 import io.quorate.client.WatchQuery;
 
 import org.junit.jupiter.api.Test;
@@ -51,8 +50,7 @@ final class ClosedClientsIT {
 
     @Test
     void aHundredClosedClientsLeaveNothing() {
-        try (var cluster = LocalCluster.started("closed-clients", 3)) {
-            cluster.awaitLeader();
+        try (var cluster = LocalCluster.calm("closed-clients", 3)) {
             for (int i = 0; i < BEFORE; i++) openAndClose(cluster.endpoints());
             Held before = Held.now();
             assertTrue(before.directBytes > 0, "direct memory is not counted");
@@ -66,7 +64,7 @@ final class ClosedClientsIT {
 
     /** Leaves open what the client closes by itself. */
     private static void openAndClose(String endpoints) {
-        try (var client = KvClient.of(endpoints)) {
+        try (var client = PatientClient.of(endpoints)) {
             client.put(KEY, KEY);
             client.watch(WatchQuery.key(KEY));
             client.locks().lock(KEY);

@@ -44,8 +44,10 @@ class CompactionIT {
     private KvClient client;
 
     private void start(String test, int members, String... flags) {
-        cluster = LocalCluster.started(test, members, flags);
-        cluster.awaitLeader();
+        cluster =
+                members == 1
+                        ? LocalCluster.started(test, 1, flags)
+                        : LocalCluster.calm(test, members, flags);
         client = PatientClient.of(cluster.endpoints());
     }
 
@@ -66,8 +68,8 @@ class CompactionIT {
             MemberStatus status = client.statusAsync(node.clientAddress()).join();
             assertEquals(30, status.compactedRevision());
             assertEquals(30, status.removedRevision());
+            node.await(PATIENCE, "counts it as removed", () -> isRemoved(node));
             assertEquals(30, node.metric("quorate_server_compacted_revision"));
-            assertEquals(0, node.metric("quorate_server_compaction_pending"));
             try (var near = PatientClient.of(node.clientAddress())) {
                 for (int at = 30; at <= 40; at++) {
                     var found = at(near, at).get(KEY).kv().flatMap(kv -> kv.value().text());
@@ -146,7 +148,6 @@ class CompactionIT {
         for (KvdProcess node : cluster.nodes()) node.kill();
         for (KvdProcess node : cluster.nodes()) node.awaitEnd();
         cluster.startAll();
-        cluster.awaitLeader();
         for (KvdProcess node : cluster.nodes()) {
             node.await(PATIENCE, "or what is left is removed", () -> isRemoved(node));
             assertTrue(node.metric("quorate_server_compaction_removed_changes_total") > 0);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.KvClient;
-import io.quorate.client.RequestOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 
 /**
  * The console of a real node in a real browser, while its cluster has trouble. It leaves pictures
@@ -40,65 +38,77 @@ class ConsoleIT {
     @Test
     @Timeout(900)
     void itShowsTheClusterHealthyWithOneDownAndWithoutALeader() {
-        try (var cluster = LocalCluster.started("console", 3)) {
+        try (var cluster = LocalCluster.calm("console", 3)) {
             fill(cluster);
-            KvdProcess leader = cluster.awaitLeader();
-            List<KvdProcess> followers =
-                    cluster.nodes().stream().filter(Predicate.not(leader::equals)).toList();
-            try (var _ = new RecordingWriter(cluster.endpoints());
-                    var _ = new Reader(leader)) {
-                showsItHealthy(leader);
+            KvdProcess shown = cluster.awaitLeader();
+            try (var browser = new Chromium(program, directory, page(shown))) {
+                try (var _ = new RecordingWriter(cluster.endpoints());
+                        var _ = new Reader(shown)) {
+                    showsItHealthy(cluster, browser);
+                }
+                showsItsTrouble(cluster, browser);
             }
-            showsItsTrouble(leader, followers);
         }
     }
 
-    private void showsItHealthy(KvdProcess leader) {
-        try (var browser = new Chromium(program, directory, page(leader), "light");
-                var dark = new Chromium(program, directory, page(leader), "dark")) {
-            browser.await(text("state", "healthy"));
-            browser.await(text("n-up", "3 of 3"));
-            browser.await(text("n-states", "alike"));
-            assertEquals(leader.id(), browser.evaluate(textOf("n-leader")));
-            assertShowsHostileKeysAsText(browser);
-            assertReadsTheKeyspaceThatIsChosen(browser);
-            assertShowsGroupsAndSiblings(browser);
-            click(browser, "keyspaces", "default");
-            look(browser, "user/");
-            click(browser, "keys", "user/1002");
-            browser.await("document.querySelectorAll('#history article').length === 3");
-            assertOffersNoChanges(browser);
-            click(dark, "keyspaces", "orders");
-            click(dark, "keys", "order/1002");
-            browser.await(MOMENTS_SHOWN + MOMENTS);
-            browser.screenshot(pictures.resolve("console.png"));
-            dark.await(MOMENTS_SHOWN + MOMENTS);
-            dark.screenshot(pictures.resolve("console-dark.png"));
-        }
+    private void showsItHealthy(LocalCluster cluster, Chromium browser) {
+        browser.await(text("state", "healthy"));
+        browser.await(text("n-up", "3 of 3"));
+        browser.await(text("n-states", "alike"));
+        cluster.node("n1")
+                .await(
+                        PATIENCE,
+                        "or another is shown as the leader that it is",
+                        () ->
+                                cluster.awaitLeader()
+                                        .id()
+                                        .equals(browser.evaluate(textOf("n-leader"))));
+        assertShowsHostileKeysAsText(browser);
+        assertReadsTheKeyspaceThatIsChosen(browser);
+        assertShowsGroupsAndSiblings(browser);
+        click(browser, "keyspaces", "default");
+        look(browser, "user/");
+        click(browser, "keys", "user/1002");
+        browser.await("document.querySelectorAll('#history article').length === 3");
+        assertOffersNoChanges(browser);
+        browser.await(MOMENTS_SHOWN + MOMENTS);
+        browser.screenshot(pictures.resolve("console.png"));
+
+        browser.prefer("dark");
+        click(browser, "keyspaces", "orders");
+        look(browser, "");
+        click(browser, "keys", "order/1002");
+        browser.await("document.querySelectorAll('#history article').length === 2");
+        browser.screenshot(pictures.resolve("console-dark.png"));
+        browser.prefer("light");
     }
 
-    private void showsItsTrouble(KvdProcess leader, List<KvdProcess> followers) {
-        try (var browser = new Chromium(program, directory, page(followers.getFirst()), "light")) {
-            browser.await(text("state", "healthy"));
-            KvdProcess other = followers.getLast();
-            other.kill();
-            other.awaitEnd();
-            browser.await(text("state", "degraded"));
-            browser.await(text("n-up", "2 of 3"));
-            browser.await("document.querySelectorAll('#members .liveness.dead').length === 1");
-            browser.await(textOf("rings") + ".includes('" + other.id() + " · dead')");
-            browser.screenshot(pictures.resolve("console-one-down.png"));
+    /**
+     * The node that is shown is left alone, whoever leads by then. It is the one that is not calm.
+     */
+    private void showsItsTrouble(LocalCluster cluster, Chromium browser) {
+        KvdProcess shown = cluster.node("n1");
+        KvdProcess paused = cluster.awaitLeader();
+        KvdProcess killed = cluster.node(paused.id().equals("n2") ? "n3" : "n2");
+        browser.go(page(shown));
+        browser.await(text("state", "healthy"));
+        killed.kill();
+        killed.awaitEnd();
+        browser.await(text("state", "degraded"));
+        browser.await(text("n-up", "2 of 3"));
+        browser.await("document.querySelectorAll('#members .liveness.dead').length === 1");
+        browser.await(textOf("rings") + ".includes('" + killed.id() + " · dead')");
+        browser.screenshot(pictures.resolve("console-one-down.png"));
 
-            leader.pause();
-            browser.await(text("state", "no leader"));
-            browser.await(textOf("events") + ".includes('stands for election')");
-            browser.screenshot(pictures.resolve("console-election.png"));
-            browser.go(page(followers.getFirst()));
-            assertShowsWhatThisNodeHas(browser);
-            leader.resume();
-            browser.await(text("state", "degraded"));
-            assertAMemberThatIsDownHidesNoDifference(browser);
-        }
+        paused.pause();
+        browser.await(text("state", "no leader"));
+        browser.await(textOf("events") + ".includes('stands for election')");
+        browser.screenshot(pictures.resolve("console-election.png"));
+        browser.go(page(shown));
+        assertShowsWhatThisNodeHas(browser);
+        paused.resume();
+        browser.await(text("state", "degraded"));
+        assertAMemberThatIsDownHidesNoDifference(browser);
     }
 
     /** From now on the page reads another digest for each member. */
@@ -114,7 +124,7 @@ class ConsoleIT {
     }
 
     private static void fill(LocalCluster cluster) {
-        try (var client = client(cluster.endpoints())) {
+        try (var client = PatientClient.of(cluster.endpoints())) {
             put(client, HOSTILE_KEY, "before", HOSTILE_VALUE);
             put(client, "config/theme", "dark");
             for (int user = 1001; user <= 1009; user++) {
@@ -127,8 +137,9 @@ class ConsoleIT {
             }
             cluster.kvctl(0, "keyspace", "create", "orders", "--max-keys", "20", "--group", "new");
             cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
+            cluster.awaitReplicas("carts");
             put(client.keyspace("carts"), "cart/7", "milk", "tea");
-            KvClient orders = client.keyspace("orders");
+            KvClient orders = client.keyspace("orders").exactlyOnce();
             for (int order = 1001; order <= 1011; order++) put(orders, "order/" + order, "packed");
             put(orders, "order/1002", "shipped");
         }
@@ -136,13 +147,6 @@ class ConsoleIT {
 
     private static void put(KvClient client, String key, String... values) {
         for (String value : values) client.put(Bytes.utf8(key), Bytes.utf8(value));
-    }
-
-    private static KvClient client(String endpoints) {
-        return KvClient.builder()
-                .endpoints(List.of(endpoints.split(",")))
-                .options(RequestOptions.defaults().withTimeout(PATIENCE))
-                .build();
     }
 
     /** Reads for as long as it is let, so that there is something to show. */
@@ -155,12 +159,7 @@ class ConsoleIT {
         private volatile boolean isStopped;
 
         Reader(KvdProcess node) {
-            KvClient one = KvClient.of(node.clientAddress());
-            client =
-                    one.with(
-                            one.options()
-                                    .withConsistency(Consistency.EVENTUAL)
-                                    .withTimeout(PATIENCE));
+            client = PatientClient.of(node.clientAddress(), Consistency.EVENTUAL);
             thread = Thread.ofVirtual().start(this::read);
         }
 
@@ -246,8 +245,7 @@ class ConsoleIT {
         String found =
                 "[...document.querySelectorAll('#%s button')].find(one => ".formatted(list)
                         + "[one.textContent, one.dataset.name].includes(%s))".formatted(quoted);
-        browser.await(found + " !== undefined");
-        browser.evaluate(found + ".click()");
+        browser.await("(" + found + ".click(), true)");
     }
 
     private static String textOf(String id) {

@@ -29,12 +29,12 @@ class ConsoleWritesIT {
     void keysAreChangedWhereTheyMayBe() throws IOException {
         Path program = Tool.of("chromium", "chromium");
         Path directory = Distribution.freshDirectory("console-writes-browser");
-        try (var cluster = LocalCluster.started("console-writes", 3, "--console-writes", "on")) {
+        try (var cluster = LocalCluster.calm("console-writes", 3, "--console-writes", "on")) {
             KvdProcess leader = cluster.awaitLeader();
             List<KvdProcess> followers =
                     cluster.nodes().stream().filter(Predicate.not(leader::equals)).toList();
-            String atFollower = "http://" + followers.getFirst().httpAddress() + "/console";
-            try (var browser = new Chromium(program, directory, atFollower, "light")) {
+            String atFollower = "http://" + followers.getLast().httpAddress() + "/console";
+            try (var browser = new Chromium(program, directory, atFollower)) {
                 browser.await("!document.getElementById('new').hidden");
                 makesAKey(browser);
                 cluster.kvctl(0, "keyspace", "create", "other");
@@ -43,10 +43,10 @@ class ConsoleWritesIT {
                 deletesIt(browser);
                 replacesAValueOfAQuorumKeyspace(cluster, browser);
                 knowsNothingOfAWriteWhoseAnswerIsLost(browser);
-            }
-            refusesOthers(leader);
-            String atLeader = "http://" + leader.httpAddress() + "/console";
-            try (var browser = new Chromium(program, directory, atLeader, "dark")) {
+                refusesOthers(leader);
+
+                browser.prefer("dark");
+                browser.go("http://" + leader.httpAddress() + "/console");
                 browser.await("!document.getElementById('new').hidden");
                 for (KvdProcess follower : followers) follower.pause();
                 create(browser, "never", "known");
@@ -59,6 +59,7 @@ class ConsoleWritesIT {
     private static void replacesAValueOfAQuorumKeyspace(LocalCluster cluster, Chromium browser) {
         cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
         browser.await("document.querySelectorAll('#rings .good').length === 3");
+        cluster.awaitReplicas("carts");
         cluster.kvctl(0, "put", "--keyspace", "carts", "k", "milk");
         browser.evaluate("document.getElementById('search').requestSubmit()");
         browser.await(keyspace("carts") + " !== null");

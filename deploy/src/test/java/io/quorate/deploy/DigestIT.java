@@ -12,11 +12,9 @@ import org.rocksdb.RocksDBException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Real processes, and a row in one member's database that is not what was written. */
 class DigestIT {
@@ -58,7 +56,7 @@ class DigestIT {
                     () -> rotten.log().contains("this node has received sound data"));
             rotten.awaitReady();
             assertEquals(1, rotten.metric("quorate_scrub_mismatches_total"));
-            assertEquals(0, rotten.metric("quorate_state_unsound"));
+            rotten.await(DEADLINE, "is sound", () -> rotten.metric("quorate_state_unsound") == 0);
             writer.awaitAcknowledged(100);
             assertAlike(cluster);
 
@@ -88,14 +86,15 @@ class DigestIT {
             wrong.awaitReady();
             KvdProcess kept = other(cluster, wrong);
             kept.await(DEADLINE, "differs", () -> kept.metric("quorate_states_divided") == 1);
-            if (cluster.awaitLeader() == wrong) run(cluster, "transfer-leader", kept.id());
+            cluster.makeLeader(kept);
             kept.await(DEADLINE, "refuses writes", () -> putIsRefused(cluster));
 
             KvdProcess third = cluster.joining("n3");
-            run(cluster, "member", "add", "--wait", "n3=" + third.peerAddress());
+            third.awaitLive();
+            cluster.changeMembers("member", "add", "--wait", third.member());
             third.await(DEADLINE, "sees a state replaced", () -> isOneReplaced(cluster));
             kept.await(DEADLINE, "is alike", () -> kept.metric("quorate_states_divided") == 0);
-            run(cluster, "put", "key", "value");
+            kept.await(DEADLINE, "takes writes", () -> put(cluster).exitCode() == 0);
             assertAlike(cluster);
         }
     }
@@ -104,8 +103,13 @@ class DigestIT {
      * Between two comparisons that both of them tell in there may be one in which one is silent.
      */
     private static boolean putIsRefused(LocalCluster cluster) {
-        Finished put = kvctl(cluster, "put", "key", "value", "--timeout", "2s");
+        Finished put = put(cluster);
         return put.exitCode() != 0 && put.toString().contains("states differ");
+    }
+
+    /** A refusal takes all the time that the command has. */
+    private static Finished put(LocalCluster cluster) {
+        return InProcess.kvctl(cluster.endpoints(), "put", "key", "value", "--timeout", "2s");
     }
 
     /** Of the two the one that did not lead when the third was filled, as a rule the wrong one. */
@@ -122,29 +126,21 @@ class DigestIT {
         return cluster.nodes().stream().filter(node -> node != than).findFirst().get();
     }
 
-    private static void run(LocalCluster cluster, String... arguments) {
-        Finished ran = kvctl(cluster, arguments);
-        assertEquals(0, ran.exitCode(), ran::toString);
-    }
-
     /** All three tell, and tell the same: in a table, and in JSON. */
     private static void assertAlike(LocalCluster cluster) {
+        KvdProcess any = cluster.awaitLeader();
         for (var format : List.of("text", "json")) {
-            Finished digest = kvctl(cluster, "digest", "-o", format, "--timeout", "30s");
-            assertEquals(0, digest.exitCode(), digest::toString);
-            List<String> told =
-                    DIGEST.matcher(digest.text()).results().map(MatchResult::group).toList();
-            assertEquals(3, told.size(), digest::toString);
-            assertEquals(1, new TreeSet<>(told).size(), digest::toString);
+            any.await(DEADLINE, "hears from all three", () -> digests(cluster, format) == 3);
         }
-        assertTrue(cluster.awaitLeader().metric("quorate_digest_age_seconds") < 60);
+        any.await(DEADLINE, "has compared", () -> any.metric("quorate_digest_age_seconds") < 60);
     }
 
-    private static Finished kvctl(LocalCluster cluster, String... arguments) {
-        String endpoints =
-                cluster.nodes().stream()
-                        .map(KvdProcess::clientAddress)
-                        .collect(Collectors.joining(","));
-        return Finished.run("kvctl", Map.of("KVCTL_ENDPOINTS", endpoints), new byte[0], arguments);
+    /** How many members tell their digest, which must be the same. One that stalls is silent. */
+    private static int digests(LocalCluster cluster, String format) {
+        Finished digest = cluster.kvctl(0, "digest", "-o", format);
+        List<String> told =
+                DIGEST.matcher(digest.text()).results().map(MatchResult::group).toList();
+        assertTrue(new TreeSet<>(told).size() <= 1, digest::toString);
+        return told.size();
     }
 }

@@ -33,8 +33,8 @@ class ExactlyOnceIT {
     @Timeout(1_800)
     void everyIncrementCountsOnce() {
         try (var cluster = LocalCluster.started("exactly-once", 3);
-                var plain = KvClient.builder().endpoints(endpoints(cluster)).build()) {
-            KvClient client = patient(plain).exactlyOnce();
+                var plain = PatientClient.of(cluster.endpoints())) {
+            KvClient client = plain.exactlyOnce();
             var goOn = new AtomicBoolean(true);
             List<Worker> workers = new ArrayList<>();
             for (int i = 0; i < WORKERS; i++) workers.add(new Worker(client, i / 2, goOn));
@@ -53,7 +53,7 @@ class ExactlyOnceIT {
                 for (Worker worker : workers)
                     if (worker.counter == counter) counted += worker.done();
                 for (KvdProcess node : cluster.nodes()) {
-                    try (var near = KvClient.of(node.clientAddress())) {
+                    try (var near = PatientClient.of(node.clientAddress())) {
                         KeyValue found = near.get(key(counter)).kv().orElseThrow();
                         assertEquals(counted, number(Optional.of(found)), "counter " + counter);
                         assertEquals(counted, found.version(), "counter " + counter);
@@ -81,15 +81,6 @@ class ExactlyOnceIT {
 
     private static long sum(List<Worker> workers) {
         return workers.stream().mapToLong(Worker::done).sum();
-    }
-
-    private static List<String> endpoints(LocalCluster cluster) {
-        return List.of(cluster.endpoints().split(","));
-    }
-
-    /** A write has its whole time to be answered, over as many leaders as it takes. */
-    private static KvClient patient(KvClient client) {
-        return client.with(client.options().withTimeout(Duration.ofSeconds(60)));
     }
 
     private static Bytes key(int counter) {

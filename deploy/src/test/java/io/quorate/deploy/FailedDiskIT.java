@@ -36,9 +36,7 @@ class FailedDiskIT {
                                 List.of(disk.place(), Place.onLoopback(), Place.onLoopback()));
                 var writer = new RecordingWriter(cluster.endpoints())) {
             KvdProcess victim = cluster.node("n1");
-            while (!victim.leads()) {
-                Finished.run("kvctl", "--endpoints", cluster.endpoints(), "transfer-leader", "n1");
-            }
+            cluster.makeLeader(victim);
             writer.awaitAcknowledged(WRITES);
 
             disk.cutOff();

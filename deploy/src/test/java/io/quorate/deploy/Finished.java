@@ -1,5 +1,7 @@
 package io.quorate.deploy;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
@@ -24,6 +26,12 @@ record Finished(int exitCode, byte[] out, String err, Duration took) {
     static Finished run(
             String program, Map<String, String> environment, byte[] input, String... arguments) {
         return Running.start(program, environment, input, arguments).awaitEnd();
+    }
+
+    /** Itself; it must have ended with this exit code. */
+    Finished expect(int code) {
+        assertEquals(code, exitCode, this::toString);
+        return this;
     }
 
     /** Its standard output as text. */

@@ -38,6 +38,7 @@ class GroupBackupIT {
             cluster.nodes().forEach(KvdProcess::awaitReady);
             replaceEverywhere(cluster.endpoints(), "saved ", "restored ");
             cluster.nodes().forEach(KvdProcess::kill);
+            cluster.nodes().forEach(KvdProcess::awaitEnd);
 
             KvdProcess survivor = cluster.node("n2");
             List<String> flags = new ArrayList<>(survivor.flags(cluster.initialCluster()));
@@ -53,7 +54,7 @@ class GroupBackupIT {
     private static void replaceEverywhere(String endpoints, String before, String after) {
         try (var client = PatientClient.of(endpoints)) {
             for (String name : KEYSPACES) {
-                KvClient keyspace = client.keyspace(name);
+                KvClient keyspace = client.keyspace(name).exactlyOnce();
                 assertEquals(
                         Bytes.utf8(before + name), keyspace.get(KEY).kv().orElseThrow().value());
                 keyspace.put(KEY, Bytes.utf8(after + name));

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.GetResult;
 import io.quorate.client.Groups;
@@ -35,11 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -60,6 +55,8 @@ import java.util.stream.Stream;
 class GroupClientIT {
 
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+    private static final int UNDECIDED = 8;
     private static final Bytes KEY = Bytes.utf8("key");
     private static final Bytes VALUE = Bytes.utf8("value");
     private static final int ORDERS = 2;
@@ -74,8 +71,7 @@ class GroupClientIT {
         cluster = LocalCluster.started("group-client", 3);
         admin = PatientClient.of(cluster.endpoints());
         OwnGroup.create(admin, "orders");
-        cluster.awaitLeader()
-                .await(Duration.ofMinutes(1), "sees two leaders", this::areLeadersApart);
+        cluster.awaitLeader().await(DEADLINE, "sees two leaders", this::areLeadersApart);
     }
 
     /** If one member leads both groups, this asks it to hand the second one over. */
@@ -180,12 +176,12 @@ class GroupClientIT {
                             "call " + i);
                 }
                 assertEquals(number, pipelined(once));
-                admin.keyspaces().delete("again");
+                delete("again");
             }
             int last = OwnGroup.create(admin, "again").get(KEY).header().group();
             assertEquals(last, once.put(KEY, VALUE).header().group());
             assertEquals(last, locked(clients.getLast().keyspace("again")));
-            admin.keyspaces().delete("again");
+            delete("again");
             for (var call : calls())
                 assertRefused(
                         Reason.KEYSPACE_NOT_FOUND,
@@ -195,6 +191,18 @@ class GroupClientIT {
         } finally {
             clients.forEach(KvClient::close);
         }
+    }
+
+    /** The answer to a deletion waits only a short time for group 1 to free the name. */
+    private void delete(String keyspace) {
+        admin.keyspaces().delete(keyspace);
+        KvdProcess leader = cluster.awaitLeader();
+        leader.await(
+                DEADLINE,
+                "has no group for " + keyspace,
+                () ->
+                        admin.groups().listAsync(leader.clientAddress()).join().groups().stream()
+                                .noneMatch(group -> group.keyspace().equals(keyspace)));
     }
 
     private static void assertRefused(Reason reason, Runnable call) {
@@ -209,7 +217,7 @@ class GroupClientIT {
         HeldLease lease = brief.leases().hold(HOUR);
         try (HeldLock lock = brief.locks().lock(VALUE);
                 Watch watch = brief.watch(WatchQuery.key(KEY))) {
-            admin.keyspaces().delete("brief");
+            delete("brief");
             assertRefused(Reason.KEYSPACE_NOT_FOUND, () -> brief.history().compact(1));
             OwnGroup.create(admin, "brief").leases().grant(lease.id(), HOUR);
             lease.release().join();
@@ -221,7 +229,7 @@ class GroupClientIT {
                         while (true) assertTrue(watch.next().isMark());
                     });
         }
-        admin.keyspaces().delete("brief");
+        delete("brief");
     }
 
     @Test
@@ -229,10 +237,10 @@ class GroupClientIT {
         KvClient moved = client.keyspace("moved");
         moved.leases().revoke(client.leases().grant(HOUR).lease());
         client.keyspaces().create("moved", KeyspaceLimits.NONE);
-        admin.keyspaces().delete("moved");
+        delete("moved");
         long lease = OwnGroup.create(admin, "moved").leases().grant(HOUR).lease();
         assertEquals(HOUR, moved.leases().keep(lease).ttl());
-        admin.keyspaces().delete("moved");
+        delete("moved");
     }
 
     @Test
@@ -273,16 +281,19 @@ class GroupClientIT {
     void kvctlShowsGroupsAndMovesTheLeaderOfOne() {
         for (String command :
                 List.of("group list", "status", "top --interval 100ms", "group describe 2")) {
-            assertShows("^2 +orders +raft +n[123] ", command);
-            assertShows(
+            awaitShows("^2 +orders +raft +n[123] ", command);
+            awaitShows(
                     "\"group\":2,\"keyspace\":\"orders\"",
                     command + (command.startsWith("top") ? " --count 1" : "") + " -o json");
         }
         var others = new ArrayList<>(List.of("n1", "n2", "n3"));
         others.removeAll(List.of(leaderOf("default"), leaderOf("orders")));
         String next = others.getFirst();
-        assertShows("^" + next + " leads", "group transfer-leader orders " + next);
-        assertShows("^" + next + " +leader ", "group describe orders");
+        await(
+                next + " leads",
+                () ->
+                        shows("^" + next + " leads", "group transfer-leader orders " + next)
+                                && shows("^" + next + " +leader ", "group describe orders"));
         assertShows(" of 9999999 keys.* in group 2$", "keyspace alter orders --max-keys 9999999");
         assertShows("\"name\":\"orders\".*\"group\":2", "keyspace list -o json");
         assertShows(" of group 2: revision", "get --keyspace orders --explain key");
@@ -310,8 +321,8 @@ class GroupClientIT {
         assertShows("^" + lease + "$", "lease list --keyspace orders");
         assertShows("1 keys removed", "lease revoke --keyspace orders " + lease);
         long revision = orders.get(KEY).header().revision();
-        kvctl(2, "compact " + revision, "orders");
-        kvctl(0, "lease list", "nowhere");
+        run("compact " + revision, "orders").expect(2);
+        run("lease list", "nowhere").expect(0);
         kvctl(1, "lease list --keyspace nowhere");
         assertShows("in group 2, and removed", "compact --physical --keyspace orders " + revision);
         String member = cluster.nodes().getFirst().clientAddress();
@@ -321,10 +332,19 @@ class GroupClientIT {
 
     @Test
     void verifyAndBenchWorkInSeveralKeyspacesAtOnce() {
-        Path saved = Distribution.freshDirectory("group-client-files").resolve("seen");
-        assertShows(
-                "(?s)^keyspace default: .*^keyspace orders: ",
-                "verify --keyspaces default,orders --seconds 3 --clients 3 --history " + saved);
+        Path saved;
+        Finished verified;
+        do { // On a busy machine, so short a run may see too little.
+            saved = Distribution.freshDirectory("group-client-files").resolve("seen");
+            verified =
+                    run(
+                            "verify --keyspaces default,orders --seconds 3 --clients 3 --history "
+                                    + saved,
+                            "");
+        } while (verified.exitCode() == UNDECIDED);
+        assertTrue(
+                has("(?s)^keyspace default: .*^keyspace orders: ", verified.expect(0)),
+                verified::toString);
         kvctl(0, "verify --check " + saved + ".orders");
         kvctl(0, "bench load --pipeline --keys 100 --keyspaces default,orders");
         var loaded = RangeQuery.prefix(Bytes.utf8("bench/"));
@@ -333,40 +353,37 @@ class GroupClientIT {
     }
 
     private void assertShows(String pattern, String command) {
-        String shown = kvctl(0, command);
-        assertTrue(
-                Pattern.compile(pattern, Pattern.MULTILINE).matcher(shown).find(),
-                command + ":\n" + shown);
+        Finished ended = run(command, "").expect(0);
+        assertTrue(has(pattern, ended), command + ":\n" + ended);
+    }
+
+    /** For what an election or a silent member hides for a while. */
+    private void awaitShows(String pattern, String command) {
+        await(command + " shows " + pattern, () -> shows(pattern, command));
+    }
+
+    private void await(String claim, BooleanSupplier isTrue) {
+        cluster.node("n1").await(DEADLINE, "sees that " + claim, isTrue);
+    }
+
+    private boolean shows(String pattern, String command) {
+        Finished ended = run(command, "");
+        return ended.exitCode() == 0 && has(pattern, ended);
+    }
+
+    private static boolean has(String pattern, Finished ended) {
+        return Pattern.compile(pattern, Pattern.MULTILINE)
+                .matcher(ended.text() + ended.err())
+                .find();
     }
 
     private String kvctl(int code, String command) {
-        return kvctl(code, command, "");
+        return run(command, "").expect(code).text();
     }
 
-    /** Runs kvctl in this process, which saves its start, and returns all that it printed. */
-    private String kvctl(int code, String command, String defaultKeyspace) {
-        var out = new ByteArrayOutputStream();
-        var err = new StringWriter();
-        var environment =
-                Map.of(
-                        "KVCTL_ENDPOINTS",
-                        cluster.endpoints(),
-                        "KVCTL_TIMEOUT",
-                        "60s",
-                        "KVCTL_KEYSPACE",
-                        defaultKeyspace);
-        var streams =
-                new Streams(
-                        InputStream.nullInputStream(),
-                        out,
-                        new PrintWriter(err),
-                        false,
-                        false,
-                        false,
-                        environment);
-        int ended = Kvctl.run(command.split(" "), streams);
-        String shown = out.toString(StandardCharsets.UTF_8) + err;
-        assertEquals(code, ended, command + ":\n" + shown);
-        return shown;
+    private Finished run(String command, String defaultKeyspace) {
+        var variables =
+                Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_KEYSPACE", defaultKeyspace);
+        return InProcess.kvctl(variables, "", new StringWriter(), command.split(" "));
     }
 }

@@ -67,9 +67,9 @@ class GroupsIT {
     private KvdProcess moveToOneNewNode(LocalCluster cluster, KvClient client) {
         List<KvdProcess> old = cluster.nodes();
         KvdProcess fresh = cluster.joining("n4");
-        cluster.kvctl(0, "member", "remove", "n2", "n3");
+        cluster.changeMembers("member", "remove", "n2", "n3");
         cluster.awaitVoters(client, "n1");
-        cluster.kvctl(0, "member", "replace", "n1", fresh.member());
+        cluster.changeMembers("member", "replace", "n1", fresh.member());
         cluster.awaitVoters(client, "n4");
         awaitWritesInAll();
         old.forEach(KvdProcess::kill);

@@ -25,7 +25,6 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Pipeline;
-import io.quorate.client.RequestOptions;
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -65,7 +64,7 @@ import java.util.stream.Stream;
 @Timeout(240)
 class HandedOnIT {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** More calls than one client may have on one connection. */
     private static final int OPEN_CALLS = 12_000;
@@ -77,12 +76,8 @@ class HandedOnIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.of("handed-on", 3);
-        for (KvdProcess node : cluster.nodes()) {
-            cluster.start(node, "--advertise-client", "127.0.0.1:" + FreePorts.take());
-        }
-        for (KvdProcess node : cluster.nodes()) node.awaitReady();
-        cluster.awaitLeader();
+        String nowhere = "127.0.0.1:" + FreePorts.take();
+        cluster = LocalCluster.calm("handed-on", 3, "--advertise-client", nowhere);
     }
 
     @AfterAll
@@ -124,10 +119,7 @@ class HandedOnIT {
     }
 
     private static KvClient clientOf(KvdProcess node) {
-        return KvClient.builder()
-                .endpoints(List.of(node.clientAddress()))
-                .options(RequestOptions.defaults().withTimeout(TIMEOUT))
-                .build();
+        return PatientClient.of(node.clientAddress());
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** What nodes hold of what a writer wrote. */
 final class Holdings {
@@ -48,26 +49,26 @@ final class Holdings {
             Set<String> unknown,
             KvdProcess node,
             Consistency level) {
-        try (var client = client(node, level)) {
-            assertFound(
-                    acknowledged,
-                    unknown,
-                    contents(prefix, node, client),
-                    level + " at " + node.id());
-        }
+        var found = contents(prefix, node, level, client -> client);
+        assertFound(acknowledged, unknown, found, level + " at " + node.id());
     }
 
     /** The same for the writers of several keyspaces, by name, with linearizable reads. */
     static void assertHolds(Map<String, RecordingWriter> writers, KvdProcess node) {
-        try (var client = client(node, Consistency.LINEARIZABLE)) {
-            writers.forEach(
-                    (name, writer) ->
-                            assertFound(
-                                    writer.acknowledged(),
-                                    writer.unknown(),
-                                    contents("lane-", node, client.keyspace(name)),
-                                    name + " at " + node.id()));
-        }
+        writers.forEach(
+                (name, writer) -> {
+                    var found =
+                            contents(
+                                    "lane-",
+                                    node,
+                                    Consistency.LINEARIZABLE,
+                                    client -> client.keyspace(name));
+                    assertFound(
+                            writer.acknowledged(),
+                            writer.unknown(),
+                            found,
+                            name + " at " + node.id());
+                });
     }
 
     private static void assertFound(
@@ -85,17 +86,30 @@ final class Holdings {
         assertEquals(new TreeMap<>(), found, "refused as not done, and yet there, " + where);
     }
 
-    /** All keys with a prefix, as one node gives them. */
+    /**
+     * All keys with a prefix, as one node gives them. During an election a client may go on to the
+     * leader, so a new one asks again.
+     */
     private static NavigableMap<String, KeyValue> contents(
-            String prefix, KvdProcess node, KvClient client) {
+            String prefix, KvdProcess node, Consistency level, UnaryOperator<KvClient> inKeyspace) {
         NavigableMap<String, KeyValue> contents = new TreeMap<>();
-        try (var pages = client.pages(RangeQuery.prefix(Bytes.utf8(prefix)))) {
-            while (pages.hasNext()) {
-                RangePage page = pages.next();
-                assertEquals(node.id(), page.header().node(), "who answered");
-                for (KeyValue kv : page.kvs()) contents.put(kv.key().text().orElseThrow(), kv);
-            }
-        }
+        var query = RangeQuery.prefix(Bytes.utf8(prefix));
+        node.await(
+                CATCH_UP_DEADLINE,
+                "answers by itself",
+                () -> {
+                    contents.clear();
+                    try (var client = client(node, level);
+                            var pages = inKeyspace.apply(client).pages(query)) {
+                        while (pages.hasNext()) {
+                            RangePage page = pages.next();
+                            if (!page.header().node().equals(node.id())) return false;
+                            for (KeyValue kv : page.kvs())
+                                contents.put(kv.key().text().orElseThrow(), kv);
+                        }
+                    }
+                    return true;
+                });
         return contents;
     }
 

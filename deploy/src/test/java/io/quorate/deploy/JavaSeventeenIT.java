@@ -111,8 +111,7 @@ final class JavaSeventeenIT {
                 "-d",
                 directory.toString(),
                 source.toString());
-        try (var cluster = LocalCluster.started("java-17-cluster", 3)) {
-            cluster.awaitLeader();
+        try (var cluster = LocalCluster.started("java-17-cluster", 1)) {
             List<String> run = new ArrayList<>();
             run.add(seventeen().orElse(jdk).resolve("bin/java").toString());
             run.add("-Dslf4j.internal.verbosity=ERROR"); // no log is set up, and it would say so

@@ -4,10 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Fence;
 import io.quorate.client.KeyValue;
@@ -21,9 +17,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
@@ -59,13 +52,9 @@ class KeyCommandsIT {
 
     /** Returns standard output, and then standard error. */
     private String kvctl(int code, String line, String input) {
-        var in = new ByteArrayInputStream(input.getBytes(UTF_8));
-        var out = new ByteArrayOutputStream();
-        var err = new StringWriter();
-        var environment = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "60s");
-        var streams = new Streams(in, out, new PrintWriter(err), false, false, false, environment);
-        assertEquals(code, Kvctl.run(line.split(" "), streams), () -> line + ": " + err);
-        return out.toString(UTF_8) + err;
+        var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints());
+        Finished ended = InProcess.kvctl(variables, input, new StringWriter(), line.split(" "));
+        return ended.expect(code).text() + ended.err();
     }
 
     private KeyValue stored(String key) {

@@ -36,8 +36,6 @@ import java.util.concurrent.TimeUnit;
 @Timeout(240)
 class KeyspacesIT {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
-
     /** A registered client has no more than 1,024 writes under way. */
     private static final int TOGETHER = 500;
 
@@ -53,10 +51,9 @@ class KeyspacesIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.started("keyspaces", 3);
-        cluster.awaitLeader();
-        any = KvClient.builder().endpoints(List.of(cluster.endpoints().split(","))).build();
-        client = any.with(any.options().withTimeout(DEADLINE)).exactlyOnce();
+        cluster = LocalCluster.calm("keyspaces", 3);
+        any = PatientClient.of(cluster.endpoints());
+        client = any.exactlyOnce();
     }
 
     @AfterAll
@@ -274,8 +271,7 @@ class KeyspacesIT {
     }
 
     private static KvClient near(KvdProcess node) {
-        var one = KvClient.of(node.clientAddress());
-        return one.with(one.options().withConsistency(Consistency.EVENTUAL).withTimeout(DEADLINE));
+        return PatientClient.of(node.clientAddress(), Consistency.EVENTUAL);
     }
 
     private static Optional<Bytes> value(KvClient of) {

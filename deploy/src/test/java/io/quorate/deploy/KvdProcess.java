@@ -41,6 +41,7 @@ public final class KvdProcess implements AutoCloseable {
     private final Pages pages;
     private Path distribution = Distribution.home();
     private Optional<Process> process = Optional.empty();
+    private boolean isCalm;
 
     /** A node that keeps its data and log under a directory. Nothing runs yet. */
     KvdProcess(String id, Path directory, String... moreFlags) {
@@ -126,9 +127,18 @@ public final class KvdProcess implements AutoCloseable {
                 "--journal-segment-size",
                 "8MiB",
                 "--election-timeout",
-                "1s",
+                isCalm ? "5s" : "1s",
                 "--heartbeat",
                 "100ms");
+    }
+
+    /** Whether it gets an election timeout that outlasts stalls, from its next start on. */
+    void setCalm(boolean isCalm) {
+        this.isCalm = isCalm;
+    }
+
+    boolean isCalm() {
+        return isCalm;
     }
 
     /** From its next start on it runs another distribution's {@code kvd}. */
@@ -194,7 +204,7 @@ public final class KvdProcess implements AutoCloseable {
 
     /** Waits until it answers its liveness page, quorum or not. */
     void awaitLive() {
-        Lull.during(() -> await(START_DEADLINE, "is live", () -> page("/livez").isPresent()));
+        Lull.during(() -> await(START_DEADLINE, "is live", () -> pages.page("/livez").isPresent()));
     }
 
     /**
@@ -226,7 +236,7 @@ public final class KvdProcess implements AutoCloseable {
 
     /** A metric without labels that are asked for; 0 if it does not answer or has none. */
     double metric(String name) {
-        return pages.metric(name);
+        return pages.metric(name, Pages.PATIENCE);
     }
 
     /** Its whole log file, of all its starts. */
@@ -370,6 +380,6 @@ public final class KvdProcess implements AutoCloseable {
 
     /** The body of a page, if the answer is 200. */
     Optional<String> page(String path) {
-        return pages.page(path);
+        return pages.page(path, Pages.PATIENCE);
     }
 }

@@ -45,9 +45,8 @@ class LeasesIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.started("leases", 3);
-        cluster.awaitLeader();
-        client = KvClient.builder().endpoints(List.of(cluster.endpoints().split(","))).build();
+        cluster = LocalCluster.calm("leases", 3);
+        client = PatientClient.of(cluster.endpoints());
     }
 
     @AfterAll
@@ -58,12 +57,12 @@ class LeasesIT {
 
     @Test
     void whatIsAttachedGoesByItselfOnEveryNode() {
-        LeaseResult lease = client.leases().grant(Duration.ofSeconds(1));
-        client.put(Bytes.utf8("short/a"), Bytes.EMPTY, lease.lease());
-        client.put(Bytes.utf8("short/b"), Bytes.EMPTY, lease.lease());
-        client.put(Bytes.utf8("stays"), Bytes.EMPTY);
+        long lease = shortLeaseOf("short/a", "short/b");
+        long revision = client.put(Bytes.utf8("stays"), Bytes.EMPTY).header().revision();
+
         for (KvdProcess node : cluster.nodes()) {
-            try (var near = eventual(node)) {
+            Holdings.awaitRevision(node, revision);
+            try (var near = PatientClient.of(node.clientAddress(), Consistency.EVENTUAL)) {
                 node.await(
                         DEADLINE,
                         "or the keys of an ended lease go",
@@ -71,8 +70,21 @@ class LeasesIT {
                 assertTrue(!isAbsent(near, "stays"));
             }
         }
-        var why = assertThrows(KvException.class, () -> client.leases().keep(lease.lease()));
+        var why = assertThrows(KvException.class, () -> client.leases().keep(lease));
         assertEquals(Reason.LEASE_NOT_FOUND, why.reason());
+    }
+
+    /** On a busy machine, a lease of a second may end before its keys are put. */
+    private long shortLeaseOf(String... keys) {
+        while (true) {
+            long lease = client.leases().grant(Duration.ofSeconds(1)).lease();
+            try {
+                for (String key : keys) client.put(Bytes.utf8(key), Bytes.EMPTY, lease);
+                return lease;
+            } catch (KvException why) {
+                if (why.reason() != Reason.LEASE_NOT_FOUND) throw why;
+            }
+        }
     }
 
     @Test
@@ -181,11 +193,6 @@ class LeasesIT {
         cluster.kvctl(1, "get", "leased");
         cluster.kvctl(1, "lease", "grant", "10ms");
         cluster.kvctl(2, "lease", "grant", "soon");
-    }
-
-    private static KvClient eventual(KvdProcess node) {
-        KvClient near = KvClient.of(node.clientAddress());
-        return near.with(near.options().withConsistency(Consistency.EVENTUAL));
     }
 
     private static boolean isAbsent(KvClient near, String key) {

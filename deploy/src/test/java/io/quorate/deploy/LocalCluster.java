@@ -1,16 +1,17 @@
 package io.quorate.deploy;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
+import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
 import io.quorate.client.MemberStatus.Phase;
+import io.quorate.client.QuorumOptions;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,12 +25,16 @@ public final class LocalCluster implements AutoCloseable {
 
     private static final Duration ELECTION_DEADLINE = Duration.ofSeconds(60);
     private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
-    private static final String KVCTL_TIMEOUT = "60s";
+    private static final int OUTCOME_UNKNOWN = 4;
+
+    /** The cluster version from which there are groups and quorum keyspaces. */
+    private static final int NEWEST_VERSION = 3;
 
     private final Path directory;
     private final List<KvdProcess> nodes = new ArrayList<>();
     private final String initialCluster;
     private final String[] moreFlags;
+    private boolean isCalm;
 
     private LocalCluster(String test, int size, String... moreFlags) {
         this(test, Stream.generate(Place::onLoopback).limit(size).toList(), moreFlags);
@@ -54,6 +59,15 @@ public final class LocalCluster implements AutoCloseable {
         return new LocalCluster(test, size, moreFlags).allStarted();
     }
 
+    /**
+     * As {@link #started}, for a test that a chance election would disturb: see {@link #calmDown}.
+     */
+    static LocalCluster calm(String test, int size, String... moreFlags) {
+        var cluster = new LocalCluster(test, size, moreFlags);
+        cluster.calmDown();
+        return cluster.allStarted();
+    }
+
     /** Members n1 and so on, each at a place of its own, all of them ready. */
     public static LocalCluster startedAt(String test, List<Place> places, String... moreFlags) {
         return new LocalCluster(test, places, moreFlags).allStarted();
@@ -62,6 +76,7 @@ public final class LocalCluster implements AutoCloseable {
     private LocalCluster allStarted() {
         try {
             startAll();
+            awaitNewestVersion();
             return this;
         } catch (Throwable failed) {
             killAll();
@@ -69,14 +84,61 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Nodes that start from now on get a long election timeout, so a leader keeps its place through
+     * a stall of some seconds. Only the first node of {@link #startAll} keeps the short one if
+     * nobody leads: it wins the election soon, and then hands over. It is also the only one that
+     * soon notices a paused leader.
+     */
+    void calmDown() {
+        isCalm = true;
+    }
+
     /** Starts all that do not run, and waits until each is ready. */
     void startAll() {
-        for (KvdProcess node : nodes) if (!node.isAlive()) start(node);
+        boolean isNextCalm = isCalm && leader().isPresent();
+        for (KvdProcess node : nodes) {
+            if (node.isAlive()) continue;
+            node.setCalm(isNextCalm);
+            node.start(initialCluster);
+            isNextCalm = isCalm;
+        }
         for (KvdProcess node : nodes) node.awaitReady();
+        if (isCalm) awaitLeader();
+    }
+
+    /** A new cluster refuses what older releases lack, until its leader has met all members. */
+    void awaitNewestVersion() {
+        try (var client = PatientClient.of(endpoints())) {
+            for (KvdProcess node : nodes) {
+                node.await(
+                        CHANGE_DEADLINE,
+                        "has cluster version " + NEWEST_VERSION,
+                        () ->
+                                client.statusAsync(node.clientAddress())
+                                        .thenApply(its -> its.clusterVersion() >= NEWEST_VERSION)
+                                        .exceptionally(_ -> false)
+                                        .join());
+            }
+        }
+    }
+
+    /** Waits until each member reaches all replicas of a quorum keyspace. */
+    void awaitReplicas(String keyspace) {
+        for (KvdProcess node : nodes) {
+            try (KvClient one = PatientClient.of(node.clientAddress())) {
+                int all =
+                        one.keyspaces().describe(keyspace).keyspace().ring().orElseThrow().copies();
+                one.with(one.options().withQuorum(QuorumOptions.of(all, all)))
+                        .keyspace(keyspace)
+                        .get(Bytes.utf8("none"));
+            }
+        }
     }
 
     /** Starts one node, with flags that are for this start alone; does not wait for it. */
     public void start(KvdProcess node, String... once) {
+        node.setCalm(isCalm);
         node.start(initialCluster, once);
     }
 
@@ -100,6 +162,7 @@ public final class LocalCluster implements AutoCloseable {
     private KvdProcess joining(KvdProcess node) {
         String members = endpoints();
         nodes.add(node);
+        node.setCalm(isCalm);
         node.join(members);
         return node;
     }
@@ -123,17 +186,28 @@ public final class LocalCluster implements AutoCloseable {
         return nodes.stream().map(KvdProcess::clientAddress).collect(Collectors.joining(","));
     }
 
-    /** Runs kvctl against all members, patiently; it must end with this exit code. */
+    /** Runs kvctl against all members, in this process; it must end with this exit code. */
     Finished kvctl(int code, String... arguments) {
-        List<String> all = new ArrayList<>();
-        all.addAll(List.of("--endpoints", endpoints(), "--timeout", KVCTL_TIMEOUT));
-        all.addAll(List.of(arguments));
-        Finished ended = Finished.run("kvctl", all.toArray(String[]::new));
-        assertEquals(code, ended.exitCode(), ended.toString());
-        return ended;
+        return InProcess.kvctl(endpoints(), arguments).expect(code);
     }
 
-    /** Waits until a living node leads, and returns it. */
+    /** The same with the distribution's kvctl, in a process of its own. */
+    Finished packagedKvctl(int code, String... arguments) {
+        var variables = Map.of("KVCTL_ENDPOINTS", endpoints());
+        return Finished.run("kvctl", variables, new byte[0], arguments).expect(code);
+    }
+
+    /**
+     * Runs a {@code kvctl member} command, and again if an election leaves its outcome unknown. The
+     * cluster may then refuse it as done already, so wait for its effect.
+     */
+    void changeMembers(String... arguments) {
+        Finished ended = InProcess.kvctl(endpoints(), arguments);
+        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
+        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = InProcess.kvctl(endpoints(), arguments);
+    }
+
+    /** Waits until a living node leads, and returns it. In a calm cluster that is a calm node. */
     KvdProcess awaitLeader() {
         List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
         List<KvdProcess> found = new ArrayList<>();
@@ -141,8 +215,31 @@ public final class LocalCluster implements AutoCloseable {
                 .await(
                         ELECTION_DEADLINE,
                         "or another leads",
-                        () -> leader().map(found::add).isPresent());
+                        () -> leader().filter(this::keepsLeading).map(found::add).isPresent());
         return found.getFirst();
+    }
+
+    private boolean keepsLeading(KvdProcess leader) {
+        if (!isCalm || leader.isCalm()) return true;
+        askToHandOver(leader.clientAddress(), "");
+        return false;
+    }
+
+    /** Asks for hand-overs until this node leads. One fails if it takes an election timeout. */
+    void makeLeader(KvdProcess node) {
+        node.await(
+                ELECTION_DEADLINE,
+                "leads",
+                () -> {
+                    askToHandOver(endpoints(), node.id());
+                    return node.leads();
+                });
+    }
+
+    private static void askToHandOver(String endpoints, String to) {
+        try (var client = PatientClient.of(endpoints)) {
+            client.cluster().transferLeadership(to).exceptionally(_ -> null).join();
+        }
     }
 
     /** Waits until a change of the members is over, by the account of whoever leads. */

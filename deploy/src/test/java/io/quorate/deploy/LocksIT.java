@@ -14,7 +14,6 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Leader;
 import io.quorate.client.RangeQuery;
-import io.quorate.client.RequestOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
@@ -58,14 +57,7 @@ class LocksIT {
         directory = Distribution.freshDirectory("locks-files");
         cluster = LocalCluster.started("locks", 3);
         cluster.awaitLeader();
-        client = client();
-    }
-
-    private KvClient client() {
-        return KvClient.builder()
-                .endpoints(List.of(cluster.endpoints().split(",")))
-                .options(RequestOptions.defaults().withTimeout(DEADLINE))
-                .build();
+        client = PatientClient.of(cluster.endpoints());
     }
 
     @AfterAll
@@ -127,7 +119,7 @@ class LocksIT {
     }
 
     private void count(Bytes counter, AtomicInteger counted, AtomicBoolean isOver) {
-        try (KvClient own = client()) {
+        try (KvClient own = PatientClient.of(cluster.endpoints())) {
             KvClient known = own.exactlyOnce();
             while (!isOver.get()) {
                 Lull.heed();
@@ -338,7 +330,7 @@ class LocksIT {
     @Test
     void kvctlHoldsALockWhileACommandRunsAndEndsAsThatDid() {
         Finished ran =
-                cluster.kvctl(
+                cluster.packagedKvctl(
                         9,
                         "lock",
                         "job",
@@ -356,13 +348,13 @@ class LocksIT {
         cluster.kvctl(1, "delete", "--fence", words[2], "late");
         cluster.kvctl(1, "txn", "--fence", words[2], "put late late");
         cluster.kvctl(2, "put", "--fence", words[2] + "x", "late", "late");
-        cluster.kvctl(127, "lock", "job", "--", "/no/such/command");
+        cluster.packagedKvctl(127, "lock", "job", "--", "/no/such/command");
         try (HeldLock held = client.locks().lock(Bytes.utf8("job"))) {
             assertTrue(held.isHeld());
             Finished waited = cluster.kvctl(1, "lock", "--wait", "1s", "job", "--", "true");
             assertTrue(waited.err().contains("still holds the lock 'job'"), waited.err());
         }
-        cluster.kvctl(0, "lock", "--wait", "60s", "job", "--", "true");
+        cluster.packagedKvctl(0, "lock", "--wait", "60s", "job", "--", "true");
         cluster.kvctl(2, "lock");
         cluster.kvctl(1, "lock", "--ttl", "10ms", "job", "--", "true");
         cluster.kvctl(1, "elect", "--listen", "--once", "nobody");
@@ -372,7 +364,7 @@ class LocksIT {
     private Process kvctl(String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Distribution.program("kvctl").toString());
-        command.addAll(List.of("--endpoints", cluster.endpoints()));
+        command.addAll(List.of("--endpoints", cluster.endpoints(), "--timeout", "60s"));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).inheritIO().start();
     }

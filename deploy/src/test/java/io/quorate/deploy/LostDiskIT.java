@@ -11,10 +11,8 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Real processes, and a member whose disk is wiped: it forgot its votes and what it acknowledged,
@@ -76,16 +74,7 @@ class LostDiskIT {
             writer.awaitAcknowledged(100);
             Duration before = writer.p99SinceAsked();
             KvdProcess fresh = cluster.joiningOnTheDiskOf(wiped, "n4");
-            Finished replaced =
-                    kvctl(
-                            List.of(leader, other),
-                            "member",
-                            "replace",
-                            wiped.id(),
-                            fresh.member(),
-                            "--timeout",
-                            "60s");
-            assertEquals(0, replaced.exitCode(), replaced::toString);
+            cluster.changeMembers("member", "replace", wiped.id(), fresh.member());
             fresh.await(
                     DEADLINE,
                     "has installed a snapshot",
@@ -143,8 +132,8 @@ class LostDiskIT {
         leader.kill();
         leader.awaitEnd();
         Finished put =
-                kvctl(
-                        List.of(other, wiped),
+                InProcess.kvctl(
+                        other.clientAddress() + "," + wiped.clientAddress(),
                         "put",
                         "two-of-three",
                         "are no quorum if one forgot",
@@ -153,11 +142,5 @@ class LostDiskIT {
         assertTrue(put.exitCode() == 3 || put.exitCode() == 4, put::toString);
         assertFalse(other.leads());
         assertFalse(wiped.leads());
-    }
-
-    private static Finished kvctl(List<KvdProcess> nodes, String... arguments) {
-        String endpoints =
-                nodes.stream().map(KvdProcess::clientAddress).collect(Collectors.joining(","));
-        return Finished.run("kvctl", Map.of("KVCTL_ENDPOINTS", endpoints), new byte[0], arguments);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.testkit.process.Orphans;
@@ -45,12 +46,9 @@ class LostMajorityIT {
                 node.await(DEADLINE, "is refused", () -> node.log().contains("takes no part"));
                 assertFalse(node.isReady());
                 assertTrue(node.page("/livez").isPresent());
-                Finished read = kvctl(node, "get", "--consistency", "eventual", "kept");
-                assertEquals(3, read.exitCode(), read::toString);
-                assertTrue(read.err().contains("has lost its data directory"), read::toString);
+                awaitRefusal(node, "get --consistency eventual kept");
             }
-            Finished put = kvctl(lost.getFirst(), "put", "new", "cluster");
-            assertEquals(3, put.exitCode(), put::toString);
+            awaitRefusal(lost.getFirst(), "put new cluster");
 
             for (KvdProcess node : cluster.nodes()) assertEquals(0, node.terminate());
             lost.forEach(KvdProcess::wipe);
@@ -58,11 +56,18 @@ class LostMajorityIT {
         }
     }
 
-    private static Finished kvctl(KvdProcess node, String... arguments) {
-        List<String> all = new ArrayList<>();
-        all.addAll(List.of("--endpoints", node.clientAddress(), "--timeout", "5s"));
-        all.addAll(List.of(arguments));
-        return Finished.run("kvctl", all.toArray(String[]::new));
+    /** A refusal takes all the time that a command has, and a node that stalls gives none in it. */
+    private static void awaitRefusal(KvdProcess node, String command) {
+        String[] words = (command + " --timeout 2s").split(" ");
+        node.await(
+                DEADLINE,
+                "refuses " + command,
+                () -> {
+                    Finished ended = InProcess.kvctl(node.clientAddress(), words);
+                    assertNotEquals(0, ended.exitCode(), ended::toString);
+                    return ended.exitCode() == 3
+                            && ended.err().contains("has lost its data directory");
+                });
     }
 
     /** Does what the page says, at these nodes' addresses. */
@@ -89,7 +94,7 @@ class LostMajorityIT {
             }
             for (KvdProcess machine : machines) {
                 awaitReady(machine.pages(), started);
-                Finished read = kvctl(machine, "get", "kept");
+                Finished read = InProcess.kvctl(machine.clientAddress(), "get", "kept");
                 assertEquals("by all", read.text().strip(), read::toString);
             }
         } finally {

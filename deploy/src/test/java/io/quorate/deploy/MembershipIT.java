@@ -24,7 +24,7 @@ class MembershipIT {
     @Test
     @Timeout(600)
     void everyAcknowledgedWriteOutlivesMembersThatComeAndGoAndLeadersThatHandOver() {
-        try (var cluster = LocalCluster.started("membership", 3);
+        try (var cluster = LocalCluster.calm("membership", 3);
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = PatientClient.of(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
@@ -68,7 +68,7 @@ class MembershipIT {
     @Test
     @Timeout(600)
     void aLeaderIsReplacedByANewMemberWhileClientsWrite() {
-        try (var cluster = LocalCluster.started("replaced-member", 3);
+        try (var cluster = LocalCluster.calm("replaced-member", 3);
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = PatientClient.of(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
@@ -102,7 +102,7 @@ class MembershipIT {
     @Test
     @Timeout(600)
     void aRemovedNodeDoesNotComeBack() {
-        try (var cluster = LocalCluster.started("removed-member", 3);
+        try (var cluster = LocalCluster.calm("removed-member", 3);
                 var client = PatientClient.of(cluster.endpoints())) {
             client.put(Bytes.utf8("a"), Bytes.utf8("1"));
             KvdProcess gone = cluster.awaitLeader();

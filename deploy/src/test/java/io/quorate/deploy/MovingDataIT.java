@@ -7,10 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KeyspaceLimits;
@@ -24,10 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,12 +56,12 @@ class MovingDataIT {
         etcd = new EtcdProcess(FILES);
         cluster = LocalCluster.started("moving-data", 1);
         cluster.awaitLeader();
-        client = KvClient.of(cluster.endpoints());
+        client = PatientClient.of(cluster.endpoints());
     }
 
     @BeforeEach
     void beginEmpty() throws IOException {
-        store = client.with(client.options().withTimeout(Duration.ofMinutes(1))).keyspace(keyspace);
+        store = client.keyspace(keyspace);
         store.keyspaces().create(keyspace, KeyspaceLimits.NONE);
         etcd.ctl("del --from-key !", "");
     }
@@ -257,19 +250,8 @@ class MovingDataIT {
     }
 
     private Finished kvctl(int code, String words, String input, StringWriter err) {
-        var in = new ByteArrayInputStream(input.getBytes(UTF_8));
-        var out = new ByteArrayOutputStream();
-        var environment =
-                Map.of(
-                        "KVCTL_ENDPOINTS",
-                        cluster.endpoints(),
-                        "KVCTL_KEYSPACE",
-                        keyspace,
-                        "KVCTL_TIMEOUT",
-                        "60s");
-        var streams = new Streams(in, out, new PrintWriter(err), false, false, false, environment);
-        assertEquals(code, Kvctl.run(words.split(" "), streams), err::toString);
-        return new Finished(code, out.toByteArray(), err.toString(), Duration.ZERO);
+        var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_KEYSPACE", keyspace);
+        return InProcess.kvctl(variables, input, err, words.split(" ")).expect(code);
     }
 
     private static String lines(int keys, String value) {

@@ -33,12 +33,9 @@ class NoQuorumIT {
     void killTwoOfThree() {
         cluster = LocalCluster.started("no-quorum", 3);
         KvdProcess leader = cluster.awaitLeader();
-        assertEquals(0, kvctl(leader, "put", "before", "here").exitCode());
+        cluster.kvctl(0, "put", "before", "here");
         last = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-        last.await(
-                Duration.ofSeconds(10),
-                "has applied the write",
-                () -> kvctl(last, "get", "before", "--consistency", "eventual").exitCode() == 0);
+        Holdings.awaitRevision(last, 1);
         for (KvdProcess node : cluster.nodes()) {
             if (node == last) continue;
             node.kill();

@@ -6,7 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
@@ -23,8 +28,10 @@ import java.util.regex.Pattern;
 
 /**
  * What a cluster tells of itself, and what is made of it: the page of metrics, the alert rules and
- * the dashboard, each against real processes.
+ * the dashboard, each against real processes. The tests share one cluster, and the last one kills a
+ * member.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ObserveIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
@@ -39,23 +46,39 @@ class ObserveIT {
             Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final Pattern RULE = Pattern.compile("- alert: Quorate(\\w+)");
 
+    @AutoClose private static LocalCluster cluster;
+
+    /** The collector's pauses have a series from the first one on. */
+    @BeforeAll
+    static void start() {
+        cluster = LocalCluster.calm("observe", 3);
+        for (KvdProcess node : cluster.nodes()) node.liveHeapBytes();
+    }
+
     @Test
+    @Order(1)
     @Timeout(300)
     void thePageOfMetricsSaysWhatIsExportedAndNothingElse() {
-        try (var cluster = LocalCluster.started("observe-page", 3)) {
+        cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
+        KvdProcess leader;
+        String scrape;
+        do { // Only a leader has all series.
+            leader = cluster.awaitLeader();
             cluster.kvctl(0, "put", "k", "v");
-            cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
-            happensForTheFirstTime(cluster);
-            KvdProcess leader = cluster.awaitLeader();
-            leader.await(
-                    DEADLINE,
-                    "holds the quorum keyspace",
-                    () -> leader.page("/metrics").orElse("").contains("quorum_missing_writes{"));
-            String scrape = leader.page("/metrics").orElseThrow();
-            assertEquals(lines(MetricsTable.documented()), lines(MetricsTable.exported(scrape)));
-            long series = scrape.lines().filter(line -> !line.startsWith("#")).count();
-            assertTrue(series < 1_500, series + " series");
-        }
+            callAndBeRefused();
+            scrape = scrapeWithTheQuorumKeyspace(leader);
+        } while (!leader.leads());
+        assertEquals(lines(MetricsTable.documented()), lines(MetricsTable.exported(scrape)));
+        long series = scrape.lines().filter(line -> !line.startsWith("#")).count();
+        assertTrue(series < 1_500, series + " series");
+    }
+
+    private static String scrapeWithTheQuorumKeyspace(KvdProcess node) {
+        node.await(
+                DEADLINE,
+                "holds the quorum keyspace",
+                () -> node.page("/metrics").orElse("").contains("quorum_missing_writes{"));
+        return node.page("/metrics").orElseThrow();
     }
 
     @Test
@@ -90,12 +113,11 @@ class ObserveIT {
         Path directory = Distribution.freshDirectory("observe-prometheus");
         List<String> expressions = dashboard();
         assertTrue(expressions.size() > 50, expressions.size() + " expressions");
-        try (var cluster = LocalCluster.started("observe", 3);
-                var prometheus = new Prometheus(program, directory, cluster.nodes(), RULES);
+        try (var prometheus = new Prometheus(program, directory, cluster.nodes(), RULES);
                 var writer = new RecordingWriter(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
             cluster.kvctl(0, "range", "--prefix", "lane-00/0000000");
-            happensForTheFirstTime(cluster);
+            callAndBeRefused();
             KvdProcess leader = cluster.awaitLeader();
             leader.await(DEADLINE, "is scraped", prometheus::isReady);
             for (String expression : expressions) {
@@ -111,7 +133,7 @@ class ObserveIT {
 
             KvdProcess follower =
                     cluster.nodes().stream()
-                            .filter(Predicate.not(KvdProcess::leads))
+                            .filter(Predicate.not(leader::equals))
                             .findFirst()
                             .orElseThrow();
             follower.kill();
@@ -123,14 +145,10 @@ class ObserveIT {
         }
     }
 
-    /**
-     * Calls, refusals and the collector's pauses have a series from the first one on. No lease of
-     * this id is there.
-     */
-    private static void happensForTheFirstTime(LocalCluster cluster) {
+    /** Calls and refusals have a series from the first one on. No lease of this id is there. */
+    private static void callAndBeRefused() {
         cluster.kvctl(0, "status");
         cluster.kvctl(1, "put", "--lease", "7", "k", "v");
-        for (KvdProcess node : cluster.nodes()) node.liveHeapBytes();
     }
 
     /** The dashboard's expressions, as its panels send them. */

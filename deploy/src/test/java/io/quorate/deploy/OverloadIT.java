@@ -57,8 +57,9 @@ class OverloadIT {
             }
             cluster.nodes().forEach(KvdProcess::awaitRest);
             // Some of the calls have set limits of the default keyspace.
-            cluster.kvctl(0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
-            cluster.kvctl(0, "put", "k", "v");
+            cluster.packagedKvctl(
+                    0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
+            cluster.packagedKvctl(0, "put", "k", "v");
         }
     }
 

@@ -12,7 +12,12 @@ import java.util.regex.Pattern;
 /** The pages that a node serves, wherever it runs. Thread-safe. */
 public final class Pages implements AutoCloseable {
 
+    /** A node that is paused holds up whoever asks it for so long. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** For a node that has to answer, however busy the machine is. */
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private static final Pattern LEADS =
             Pattern.compile("^[a-z_]*is_leader(\\{.*})? 1(\\.0)?$", Pattern.MULTILINE);
 
@@ -42,7 +47,11 @@ public final class Pages implements AutoCloseable {
 
     /** A metric without labels that are asked for; 0 if the node does not answer or has none. */
     public double metric(String name) {
-        return page("/metrics").stream()
+        return metric(name, TIMEOUT);
+    }
+
+    double metric(String name, Duration timeout) {
+        return page("/metrics", timeout).stream()
                 .flatMap(String::lines)
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
@@ -51,9 +60,13 @@ public final class Pages implements AutoCloseable {
 
     /** The body of a page, if the answer is 200. */
     public Optional<String> page(String path) {
+        return page(path, TIMEOUT);
+    }
+
+    Optional<String> page(String path, Duration timeout) {
         var request =
                 HttpRequest.newBuilder(URI.create("http://" + address + path))
-                        .timeout(TIMEOUT)
+                        .timeout(timeout)
                         .build();
         try {
             var response = http.send(request, BodyHandlers.ofString());

@@ -6,12 +6,17 @@ import io.quorate.client.RequestOptions;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Clients that outwait elections. Their reads see all that was acknowledged, if not told else. */
 public final class PatientClient {
 
     /** Far more than elections take, also where a machine has much else to do. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
+    /** What makes {@code kvctl} as patient. */
+    static final Map<String, String> KVCTL_VARIABLES =
+            Map.of("KVCTL_TIMEOUT", CALL_TIMEOUT.toSeconds() + "s");
 
     private PatientClient() {}
 

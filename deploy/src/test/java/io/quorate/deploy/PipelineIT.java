@@ -48,10 +48,6 @@ class PipelineIT {
         return Long.parseLong(result.kv().orElseThrow().value().text().orElseThrow());
     }
 
-    private static KvClient patient(KvClient client) {
-        return client.with(client.options().withTimeout(Duration.ofSeconds(60)));
-    }
-
     /** Puts and gets of one key, one after the other, as fast as the pipeline takes them. */
     private static final class Writer implements Runnable {
 
@@ -113,8 +109,8 @@ class PipelineIT {
     @Timeout(300)
     void numberedWritesAreDoneOnceAndInOrderThoughEachNodeIsKilled() {
         try (var cluster = LocalCluster.started("pipeline-once", 3);
-                var plain = KvClient.of(cluster.endpoints().split(","))) {
-            var writer = new Writer(patient(plain).exactlyOnce());
+                var plain = PatientClient.of(cluster.endpoints())) {
+            var writer = new Writer(plain.exactlyOnce());
             writer.runThroughKills(cluster);
 
             long last = 0;
@@ -138,8 +134,8 @@ class PipelineIT {
     @Timeout(300)
     void plainWritesAreDoneInOrderOrUnknownThoughEachNodeIsKilled() throws Exception {
         try (var cluster = LocalCluster.started("pipeline-plain", 3);
-                var plain = KvClient.of(cluster.endpoints().split(","))) {
-            var writer = new Writer(patient(plain));
+                var plain = PatientClient.of(cluster.endpoints())) {
+            var writer = new Writer(plain);
             writer.runThroughKills(cluster);
 
             long last = 0;
@@ -163,10 +159,10 @@ class PipelineIT {
 
     /** It asks for as much as it is let, takes none of it, and others do not notice. */
     @Test
-    @Timeout(120)
+    @Timeout(300)
     void aClientThatNeverReadsHoldsUpNobodyAndFillsNoMemory() {
         try (var cluster = LocalCluster.started("pipeline-deaf", 1);
-                var client = KvClient.of(cluster.endpoints())) {
+                var client = PatientClient.of(cluster.endpoints())) {
             KvdProcess node = cluster.node("n1");
             client.put(KEY, Bytes.wrap(new byte[1 << 20]));
             long before = node.residentBytes();

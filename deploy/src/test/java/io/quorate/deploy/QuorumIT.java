@@ -4,18 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
 import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.QuorumRun;
 import io.quorate.cli.verify.Run;
-import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
-import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
-import io.quorate.client.RequestOptions;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,16 +22,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -64,14 +54,9 @@ class QuorumIT {
     static void start() {
         network = new SplitCluster("quorum");
         cluster = network.cluster();
-        client = at(cluster.endpoints());
+        client = PatientClient.of(cluster.endpoints());
         network.start();
-        for (KvdProcess node : cluster.nodes()) {
-            node.await(
-                    PATIENCE,
-                    "has cluster version 3",
-                    () -> client.statusAsync(node.clientAddress()).join().clusterVersion() >= 3);
-        }
+        cluster.awaitNewestVersion();
     }
 
     @AfterEach
@@ -86,31 +71,11 @@ class QuorumIT {
         }
     }
 
-    private static KvClient at(String endpoints) {
-        return KvClient.builder()
-                .endpoints(List.of(endpoints))
-                .options(RequestOptions.defaults().withTimeout(PATIENCE))
-                .build();
-    }
-
     /** Returns the replicas. */
     private static List<String> create(String name, QuorumSettings settings) {
         var made = client.keyspaces().createQuorum(name, KeyspaceLimits.NONE, settings);
-        awaitServed(name);
+        cluster.awaitReplicas(name);
         return made.keyspace().ring().orElseThrow().replicas();
-    }
-
-    /** Waits until each member reaches all replicas. */
-    private static void awaitServed(String keyspace) {
-        for (KvdProcess node : cluster.nodes()) {
-            try (KvClient one = at(node.clientAddress())) {
-                int all =
-                        one.keyspaces().describe(keyspace).keyspace().ring().orElseThrow().copies();
-                one.with(one.options().withQuorum(QuorumOptions.of(all, all)))
-                        .keyspace(keyspace)
-                        .get(Bytes.utf8("none"));
-            }
-        }
     }
 
     /** All that a command prints, as the pages show it. */
@@ -122,22 +87,9 @@ class QuorumIT {
                             "--context " + node.id(),
                             "--keyspace carts --endpoints " + node.clientAddress());
         }
-        var out = new ByteArrayOutputStream();
-        var environment = Map.of("KVCTL_ENDPOINTS", cluster.endpoints(), "KVCTL_TIMEOUT", "90s");
-        var err = new PrintWriter(out, true, StandardCharsets.UTF_8);
-        int code =
-                Kvctl.run(
-                        whole.split(" "),
-                        new Streams(
-                                InputStream.nullInputStream(),
-                                out,
-                                err,
-                                false,
-                                false,
-                                false,
-                                environment));
-        return out.toString(StandardCharsets.UTF_8)
-                + (code == 0 ? "" : "# exit code " + code + "\n");
+        Finished ended = InProcess.kvctl(cluster.endpoints(), whole.split(" "));
+        int code = ended.exitCode();
+        return ended.text() + ended.err() + (code == 0 ? "" : "# exit code " + code + "\n");
     }
 
     @Test
@@ -155,12 +107,12 @@ class QuorumIT {
         for (var step : steps) {
             switch (step.group(1)) {
                 case "# n3 is cut off from n1 and n2" -> {
-                    awaitServed("carts");
+                    cluster.awaitReplicas("carts");
                     network.cut("n3", List.of("n1", "n2"));
                 }
                 case "# the partition ends" -> {
                     network.heal();
-                    awaitServed("carts");
+                    cluster.awaitReplicas("carts");
                 }
                 default -> assertPrints(step.group(1), step.group(2));
             }
@@ -247,7 +199,7 @@ class QuorumIT {
                 cluster.nodes().forEach(KvdProcess::awaitEnd);
                 network.start();
             }
-            awaitServed("struck");
+            cluster.awaitReplicas("struck");
             awaitMore(run, 100);
         } finally {
             run.stop();
@@ -272,7 +224,7 @@ class QuorumIT {
             }
         }
         KvdProcess fresh = cluster.joining("n4");
-        cluster.kvctl(0, "member", "replace", old, fresh.member());
+        cluster.changeMembers("member", "replace", old, fresh.member());
         cluster.awaitVoters(
                 client,
                 cluster.nodes().stream()

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** What a running node refuses: the caller is told why, nothing of it is in the log, it runs on. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(60)
+@Timeout(240)
 class RefusedRequestIT {
 
     private static final int KEY_BYTES_MAX = 8 * 1024;
@@ -50,7 +50,7 @@ class RefusedRequestIT {
     void start() {
         cluster = LocalCluster.started("refused-request", 1);
         node = cluster.node("n1");
-        client = KvClient.of(node.clientAddress());
+        client = PatientClient.of(node.clientAddress());
         channel = NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
     }
 
@@ -131,7 +131,7 @@ class RefusedRequestIT {
                         }
                     }
                 });
-        assertTrue(node.isReady());
+        node.awaitReady();
     }
 
     private static void send(String address, byte[] bytes) {

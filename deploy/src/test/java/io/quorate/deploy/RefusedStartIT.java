@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.KvClient;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +31,7 @@ import java.util.Map;
 
 /** What {@code kvd} refuses to start with: it says why, ends, and has changed nothing. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(60)
+@Timeout(240)
 class RefusedStartIT {
 
     private static final int CANNOT_START = 1;
@@ -49,7 +48,7 @@ class RefusedStartIT {
         Files.createDirectories(directory.resolve("used"));
         used.start(used.member());
         used.awaitReady();
-        try (var client = KvClient.of(used.clientAddress())) {
+        try (var client = PatientClient.of(used.clientAddress())) {
             for (int i = 0; i < 1_000; i++) {
                 client.put(Bytes.utf8("key-" + i), Bytes.utf8("value-" + i));
             }

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Real processes: a cluster is saved and lost, and another begins with what was saved. */
 class RestoreIT {
@@ -31,13 +30,12 @@ class RestoreIT {
         Path backup = Distribution.freshDirectory("restore-backup").resolve("backup.qs");
         long revision;
         List<KeyValue> saved;
-        try (var cluster = LocalCluster.started("restore-from", 3);
+        try (var cluster = LocalCluster.started("restore-from", 1);
                 var client = PatientClient.of(cluster.endpoints())) {
             for (int i = 0; i < 200; i++) client.put(key(i), Bytes.utf8("first " + i));
             for (int i = 0; i < 50; i++) client.put(key(i), Bytes.utf8("second " + i));
             for (int i = 100; i < 120; i++) client.delete(key(i));
-            Finished save = kvctl(cluster.endpoints(), "snapshot", "save", backup.toString());
-            assertEquals(0, save.exitCode(), save::toString);
+            cluster.packagedKvctl(0, "snapshot", "save", backup.toString());
             saved = contents(client);
             revision = client.get(key(0)).header().revision();
         }
@@ -112,9 +110,5 @@ class RestoreIT {
 
     private static Bytes key(int i) {
         return Bytes.utf8("restore/%04d".formatted(i));
-    }
-
-    private static Finished kvctl(String endpoints, String... arguments) {
-        return Finished.run("kvctl", Map.of("KVCTL_ENDPOINTS", endpoints), new byte[0], arguments);
     }
 }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A program of the distribution that has been started. Used by one thread. */
+/**
+ * A program of the distribution that has been started. A {@code kvctl} is as patient as {@link
+ * PatientClient}, unless its arguments name a timeout. Used by one thread.
+ */
 final class Running {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
@@ -28,6 +31,7 @@ final class Running {
         var builder = new ProcessBuilder(command);
         builder.redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("KVD_ENGINE", Distribution.engine());
+        builder.environment().putAll(PatientClient.KVCTL_VARIABLES);
         builder.environment().putAll(environment);
         process = builder.start();
     }

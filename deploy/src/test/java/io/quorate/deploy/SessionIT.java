@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ import java.util.Optional;
 class SessionIT {
 
     private static final Bytes KEY = Bytes.utf8("k");
-    private static final Duration CATCH_UP_DEADLINE = Duration.ofSeconds(30);
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     private final List<KvClient> opened = new ArrayList<>();
     private LocalCluster cluster;
@@ -52,7 +53,7 @@ class SessionIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.started("session", 3);
+        cluster = LocalCluster.calm("session", 3);
         directory = cluster.node("n1").dataDir().getParent();
     }
 
@@ -60,8 +61,8 @@ class SessionIT {
     void connect() {
         leader = cluster.awaitLeader();
         follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().get();
-        client = client(cluster.endpoints(), Duration.ofSeconds(20));
-        near = client(follower.clientAddress(), Duration.ofSeconds(20));
+        client = client(cluster.endpoints(), DEADLINE);
+        near = client(follower.clientAddress(), DEADLINE);
     }
 
     @AfterEach
@@ -143,37 +144,31 @@ class SessionIT {
         assertEquals(Optional.of("old"), eventually(), "the violation, without a session");
         KvClient hasty = client(follower.clientAddress(), Duration.ofSeconds(2));
         Session session = hasty.session(token(file));
-        var behind = assertThrows(NotDoneException.class, () -> session.get(KEY));
-        assertEquals(Reason.BEHIND, behind.reason(), behind.getMessage());
-        Finished refused =
-                Finished.run(
-                        "kvctl",
-                        "--endpoints",
-                        follower.clientAddress(),
-                        "--timeout",
-                        "2s",
-                        "-o",
-                        "json",
-                        "get",
-                        "--session",
-                        file.toString(),
-                        "k");
-        assertEquals(3, refused.exitCode(), refused.toString());
-        assertTrue(refused.err().contains("\"reason\":\"BEHIND\""), refused.toString());
-        String bounded = bounded(hasty);
-        assertEquals("NO_LEADER", bounded, "it cannot know how stale it is");
+        awaitRefusal(Reason.BEHIND, () -> session.get(KEY));
+        follower.await(DEADLINE, "tells kvctl that it is behind", () -> isBehind(file));
+        KvClient fresh = at(hasty, Consistency.bounded(Duration.ofSeconds(10)));
+        awaitRefusal(Reason.NO_LEADER, () -> fresh.get(KEY)); // It cannot know how stale it is.
 
         cluster.startAll();
         assertEquals(Optional.of("new"), value(near.session(token(file)).get(KEY)));
         follower.await(
-                CATCH_UP_DEADLINE,
-                "shows the new value",
-                () -> eventually().equals(Optional.of("new")));
+                DEADLINE, "shows the new value", () -> eventually().equals(Optional.of("new")));
     }
 
-    private static String bounded(KvClient client) {
-        KvClient fresh = at(client, Consistency.bounded(Duration.ofSeconds(10)));
-        return assertThrows(NotDoneException.class, () -> fresh.get(KEY)).reason().name();
+    /** Every such read must fail. If the follower stalls, a hasty one does not hear the reason. */
+    private void awaitRefusal(Reason reason, Executable read) {
+        follower.await(
+                DEADLINE,
+                "refuses with " + reason,
+                () -> assertThrows(NotDoneException.class, read).reason() == reason);
+    }
+
+    private boolean isBehind(Path session) {
+        String[] get = {
+            "--timeout", "2s", "-o", "json", "get", "--session", session.toString(), "k"
+        };
+        Finished refused = InProcess.kvctl(follower.clientAddress(), get).expect(3);
+        return refused.err().contains("\"reason\":\"BEHIND\"");
     }
 
     @Test

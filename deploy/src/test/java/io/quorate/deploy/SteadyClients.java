@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Applications that write new keys and read them back for as long as they are let, through clients
@@ -56,10 +57,17 @@ public final class SteadyClients implements AutoCloseable {
 
     /** Begins to work on the cluster at these endpoints; each client asks another one first. */
     public SteadyClients(List<String> endpoints) {
+        this(endpoints, KvClient::of);
+    }
+
+    /**
+     * The same with other clients than default ones, each made of endpoints with commas between.
+     */
+    SteadyClients(List<String> endpoints, Function<String, KvClient> connect) {
         for (int number = 0; number < AT_ONCE.size(); number++) {
             List<String> rotated = new ArrayList<>(endpoints);
             Collections.rotate(rotated, number);
-            KvClient client = KvClient.of(rotated.toArray(String[]::new));
+            KvClient client = connect.apply(String.join(",", rotated));
             clients.add(client);
             // The first call of a process loads gRPC, which takes seconds on a busy machine.
             client.with(client.options().withTimeout(Duration.ofSeconds(WARM_UP_SECONDS)))

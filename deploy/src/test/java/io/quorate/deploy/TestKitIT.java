@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
+import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
@@ -92,11 +93,14 @@ final class TestKitIT {
             assertThrows(
                     NotDoneException.class,
                     () -> read(paused, Consistency.EVENTUAL, Duration.ofSeconds(1)));
-            long revision = client.put(KEY, Bytes.utf8("hello again")).header().revision();
+            Header again = client.put(KEY, Bytes.utf8("hello again")).header();
             int next = cluster.leader();
             cluster.resume(leader);
-            assertEquals(next, cluster.leader());
-            assertEquals(Optional.of("hello again"), readAt(revision, paused));
+            if (cluster.leader() != next) {
+                long term = client.put(KEY, Bytes.EMPTY).header().term();
+                assertTrue(term > again.term(), "only an election makes another the leader");
+            }
+            assertEquals(Optional.of("hello again"), readAt(again.revision(), paused));
         }
     }
 

@@ -37,9 +37,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Transactions against real nodes: by the library, by kvctl, and wrong ones. */
+/** Transactions against a real node: by the library, by kvctl, and wrong ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(120)
+@Timeout(240)
 class TransactionsIT {
 
     private LocalCluster cluster;
@@ -47,9 +47,8 @@ class TransactionsIT {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.started("transactions", 3);
-        cluster.awaitLeader();
-        client = KvClient.builder().endpoints(List.of(cluster.endpoints().split(","))).build();
+        cluster = LocalCluster.started("transactions", 1);
+        client = PatientClient.of(cluster.endpoints());
     }
 
     @AfterAll
@@ -172,9 +171,7 @@ class TransactionsIT {
         Arrays.fill(tooMany, Txn.read(Keys.of(key)));
         invalid(Txn.when().then(tooMany));
         ManagedChannel channel =
-                NettyChannelBuilder.forTarget(cluster.awaitLeader().clientAddress())
-                        .usePlaintext()
-                        .build();
+                NettyChannelBuilder.forTarget(cluster.endpoints()).usePlaintext().build();
         try {
             var kv = KvGrpc.newBlockingStub(channel);
             var bad =

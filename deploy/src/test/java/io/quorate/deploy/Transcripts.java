@@ -31,7 +31,7 @@ final class Transcripts {
         shell.environment()
                 .put("PATH", Distribution.home().resolve("bin") + ":" + System.getenv("PATH"));
         shell.environment().put("KVCTL_ENDPOINTS", endpoints);
-        shell.environment().put("KVCTL_TIMEOUT", "60s");
+        shell.environment().putAll(PatientClient.KVCTL_VARIABLES);
         var commands = COMMAND.matcher(page).results().toList();
         for (var command : commands) {
             Process process = shell.command("sh", "-c", command.group(1)).start();

@@ -38,9 +38,11 @@ class UpgradeIT {
         Path first = Release.home(Release.FIRST);
         try (var cluster = LocalCluster.of("upgrade", 3)) {
             for (KvdProcess node : cluster.nodes()) node.install(first);
+            cluster.calmDown();
             cluster.startAll();
             String kept = writeOfEachKind(cluster);
-            try (var clients = new SteadyClients(List.of(cluster.endpoints().split(",", -1)));
+            List<String> endpoints = List.of(cluster.endpoints().split(",", -1));
+            try (var clients = new SteadyClients(endpoints, PatientClient::of);
                     var client = PatientClient.of(cluster.endpoints())) {
                 clients.awaitWarmUp();
                 KvdProcess n1 = cluster.node("n1");

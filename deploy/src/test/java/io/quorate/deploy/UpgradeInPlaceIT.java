@@ -57,7 +57,7 @@ class UpgradeInPlaceIT {
             cluster.kvctl(0, "put", "k", "before");
             Machine.run("sh", "-ec", "cd " + opt + "\n" + recipe(opt));
             cluster.kvctl(0, "put", "k", "meanwhile");
-            cluster.kvctl(0, "snapshot", "save", opt.resolve("backup").toString());
+            cluster.packagedKvctl(0, "snapshot", "save", opt.resolve("backup").toString());
             assertEquals(0, node.terminate());
             cluster.start(node);
             node.awaitReady();

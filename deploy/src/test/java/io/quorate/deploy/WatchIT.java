@@ -15,6 +15,8 @@ import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Reason;
 
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,29 +38,35 @@ class WatchIT {
     private static final int IDLE = 10_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** The node of the tests that kill none. */
+    @AutoClose private static LocalCluster single;
+
+    @BeforeAll
+    static void start() {
+        single = LocalCluster.started("watch-single", 1);
+    }
+
     /** A script waits for one change: {@code kvctl watch KEY | head -n 1}. */
     @Test
-    @Timeout(120)
+    @Timeout(300)
     void kvctlEndsWhenNobodyReadsWhatItPrints() throws Exception {
-        try (var cluster = LocalCluster.started("unread", 1)) {
-            cluster.kvctl(0, "put", "service", "starting");
-            var watch =
-                    new ProcessBuilder(
-                                    Distribution.program("kvctl").toString(),
-                                    "--endpoints",
-                                    cluster.endpoints(),
-                                    "--timeout",
-                                    "60s",
-                                    "watch",
-                                    "--from",
-                                    "1",
-                                    "service")
-                            .start();
-            try (var reader = watch.inputReader()) {
-                assertTrue(reader.readLine().contains("starting"));
-            }
-            assertEquals(5, watch.waitFor());
+        single.kvctl(0, "put", "service", "starting");
+        var watch =
+                new ProcessBuilder(
+                                Distribution.program("kvctl").toString(),
+                                "--endpoints",
+                                single.endpoints(),
+                                "--timeout",
+                                "60s",
+                                "watch",
+                                "--from",
+                                "1",
+                                "service")
+                        .start();
+        try (var reader = watch.inputReader()) {
+            assertTrue(reader.readLine().contains("starting"));
         }
+        assertEquals(5, watch.waitFor());
     }
 
     @Test
@@ -88,8 +96,7 @@ class WatchIT {
     @Test
     @Timeout(300)
     void tenThousandIdleWatchesHoldUpNobody() throws Exception {
-        try (var cluster = LocalCluster.started("watch-idle", 1);
-                var client = client(cluster)) {
+        try (var client = client(single)) {
             var open = new CountDownLatch(IDLE);
             var failure = new AtomicReference<KvException>();
             List<WatchSubscription> idle = new ArrayList<>();
@@ -115,10 +122,9 @@ class WatchIT {
     @Test
     @Timeout(300)
     void aConsumerThatNeverReadsHoldsUpNeitherWritersNorOtherWatchers() {
-        try (var cluster = LocalCluster.started("watch-stuck", 1);
-                var stuckClient = client(cluster);
-                var client = client(cluster);
-                Watch stuck = stuckClient.watch(WatchQuery.prefix(Bytes.EMPTY).withPrevious());
+        try (var stuckClient = client(single);
+                var client = client(single);
+                Watch stuck = stuckClient.watch(allFromNow(client).withPrevious());
                 Watch reader = client.watch(WatchQuery.prefix(Bytes.EMPTY))) {
             reader.next();
             Bytes value = Bytes.wrap(new byte[256 << 10]);
@@ -132,20 +138,25 @@ class WatchIT {
     @Test
     @Timeout(300)
     void badRequestsAreRefusedByName() {
-        try (var cluster = LocalCluster.started("watch-bad", 1);
-                var client = client(cluster)) {
-            client.put(Bytes.utf8("a"), Bytes.utf8("1"));
+        try (var client = client(single)) {
+            long revision = client.put(Bytes.utf8("a"), Bytes.utf8("1")).header().revision();
             var key = WatchQuery.key(Bytes.utf8("a"));
-            assertEquals(Reason.FUTURE_REVISION, refusal(client, key.from(3)));
+            assertEquals(Reason.FUTURE_REVISION, refusal(client, key.from(revision + 2)));
             assertEquals(Reason.INVALID, refusal(client, WatchQuery.key(Bytes.EMPTY)));
             var inverted = WatchQuery.between(Bytes.utf8("b"), Bytes.utf8("a"));
             assertEquals(Reason.INVALID, refusal(client, inverted));
             var empty = WatchQuery.between(Bytes.utf8("a"), Bytes.utf8("a"));
             assertEquals(Reason.INVALID, refusal(client, empty));
-            try (Watch next = client.watch(key.from(2))) {
-                assertEquals(1, next.next().revision());
+            try (Watch next = client.watch(key.from(revision + 1))) {
+                assertEquals(revision, next.next().revision());
             }
         }
+    }
+
+    /** It misses nothing, however late the node hears of it. */
+    private static WatchQuery allFromNow(KvClient client) {
+        long revision = client.get(Bytes.utf8("any")).header().revision();
+        return WatchQuery.prefix(Bytes.EMPTY).from(revision + 1);
     }
 
     private static Reason refusal(KvClient client, WatchQuery query) {
