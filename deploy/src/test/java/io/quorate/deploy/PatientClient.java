@@ -20,17 +20,20 @@ public final class PatientClient {
 
     private PatientClient() {}
 
-    /** A client of these endpoints, with commas between. */
+    /** A client of these endpoints, with commas between. It names no level, as a ring demands. */
     public static KvClient of(String endpoints) {
-        return of(endpoints, Consistency.LINEARIZABLE);
+        return of(endpoints, RequestOptions.defaults());
     }
 
     /** The same with reads of a level. */
     public static KvClient of(String endpoints, Consistency level) {
-        var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT).withConsistency(level);
+        return of(endpoints, RequestOptions.defaults().withConsistency(level));
+    }
+
+    private static KvClient of(String endpoints, RequestOptions options) {
         return KvClient.builder()
                 .endpoints(List.of(endpoints.split(",", -1)))
-                .options(options)
+                .options(options.withTimeout(CALL_TIMEOUT))
                 .build();
     }
 }
