@@ -229,7 +229,7 @@ public final class KvdProcess implements AutoCloseable {
         return pages.isReady();
     }
 
-    /** Whether it takes itself for the leader; false if it does not answer. */
+    /** Whether it takes itself for the leader of group 1; false if it does not answer. */
     boolean leads() {
         return pages.leads();
     }

@@ -19,7 +19,7 @@ public final class Pages implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Pattern LEADS =
-            Pattern.compile("^[a-z_]*is_leader(\\{.*})? 1(\\.0)?$", Pattern.MULTILINE);
+            Pattern.compile("^quorate_server_is_leader(\\{.*})? 1(\\.0)?$", Pattern.MULTILINE);
 
     private final String address;
     private final HttpClient http =
@@ -40,7 +40,7 @@ public final class Pages implements AutoCloseable {
         return page("/readyz").isPresent();
     }
 
-    /** Whether the node takes itself for the leader; false if it does not answer. */
+    /** Whether the node takes itself for the leader of group 1; false if it does not answer. */
     public boolean leads() {
         return page("/metrics").filter(metrics -> LEADS.matcher(metrics).find()).isPresent();
     }
