@@ -102,7 +102,8 @@ class ConsoleIT {
 
         paused.pause();
         browser.await(text("state", "no leader"));
-        browser.await(textOf("events") + ".includes('stands for election')");
+        String sinceTheLastLeader = textOf("events") + ".split('leads in term')[0]";
+        browser.await(sinceTheLastLeader + ".includes('stands for election')");
         browser.screenshot(pictures.resolve("console-election.png"));
         browser.go(page(shown));
         assertShowsWhatThisNodeHas(browser);
