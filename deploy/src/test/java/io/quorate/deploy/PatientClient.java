@@ -6,6 +6,7 @@ import io.quorate.client.RequestOptions;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Clients that outwait elections. Their reads see all that was acknowledged, if not told else. */
 public final class PatientClient {
@@ -13,19 +14,26 @@ public final class PatientClient {
     /** Far more than elections take, also where a machine has much else to do. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
+    /** What makes {@code kvctl} as patient. */
+    static final Map<String, String> KVCTL_VARIABLES =
+            Map.of("KVCTL_TIMEOUT", CALL_TIMEOUT.toSeconds() + "s");
+
     private PatientClient() {}
 
-    /** A client of these endpoints, with commas between. */
+    /** A client of these endpoints, with commas between. It names no level, as a ring demands. */
     public static KvClient of(String endpoints) {
-        return of(endpoints, Consistency.LINEARIZABLE);
+        return of(endpoints, RequestOptions.defaults());
     }
 
     /** The same with reads of a level. */
     public static KvClient of(String endpoints, Consistency level) {
-        var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT).withConsistency(level);
+        return of(endpoints, RequestOptions.defaults().withConsistency(level));
+    }
+
+    private static KvClient of(String endpoints, RequestOptions options) {
         return KvClient.builder()
                 .endpoints(List.of(endpoints.split(",", -1)))
-                .options(options)
+                .options(options.withTimeout(CALL_TIMEOUT))
                 .build();
     }
 }
