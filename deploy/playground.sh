@@ -226,7 +226,7 @@ status() {
             any=0
             role='not ready'
             if fetch "$i" /readyz >/dev/null; then role=follower; fi
-            if fetch "$i" /metrics | grep -Eq '^[a-z_]*is_leader(\{.*\})? 1(\.0)?'; then role=leader; fi
+            if fetch "$i" /metrics | grep -Eq '^quorate_server_is_leader(\{.*\})? 1(\.0)?'; then role=leader; fi
             printf '  n%s  %-9s  clients 127.0.0.1:%s  http://127.0.0.1:%s/metrics  pid %s\n' \
                 "$i" "$role" "$(client_port "$i")" "$(http_port "$i")" "$pid"
         else
