@@ -32,11 +32,15 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final String OURS = "io.quorate";
 
     /**
-     * These loggers report at length every call whose client left before the answer, and every
-     * request that is too long. The references keep their levels from being lost.
+     * These loggers report at length every call whose client left before the answer, every request
+     * that is too long, and every try to reach a peer whose name has no address. The references
+     * keep their levels from being lost.
      */
     private static final List<java.util.logging.Logger> OF_CALLS =
-            Stream.of("io.grpc.netty.NettyServerHandler", "io.grpc.netty.NettyServerStream")
+            Stream.of(
+                            "io.grpc.netty.NettyServerHandler",
+                            "io.grpc.netty.NettyServerStream",
+                            "io.grpc.internal.ManagedChannelImpl")
                     .map(java.util.logging.Logger::getLogger)
                     .toList();
 

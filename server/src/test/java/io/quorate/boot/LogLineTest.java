@@ -51,6 +51,16 @@ class LogLineTest {
         assertTrue(theirs.isWarnEnabled() && !theirs.isInfoEnabled());
     }
 
+    /** The name of a stopped container has none, and a link tries ten times a second. */
+    @Test
+    void aPeersNameWithoutAnAddressPrintsNoStackTraces() throws ClassNotFoundException {
+        Logging.setLevel(KvdConfig.LogLevel.INFO);
+        String channels = Class.forName("io.grpc.internal.ManagedChannelImpl").getName();
+        assertEquals(
+                java.util.logging.Level.SEVERE,
+                java.util.logging.Logger.getLogger(channels).getLevel());
+    }
+
     private static String line(Level level, String message, Throwable thrown, Object... facts) {
         var logger = new LoggerContext().getLogger("io.quorate.boot.Main");
         var event =
