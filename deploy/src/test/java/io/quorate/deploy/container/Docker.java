@@ -52,7 +52,9 @@ public final class Docker {
         try {
             Process process = builder.start();
             process.getOutputStream().close();
-            var output = CompletableFuture.supplyAsync(() -> read(process));
+            var output =
+                    CompletableFuture.supplyAsync(
+                            () -> read(process), Thread.ofPlatform().daemon()::start);
             if (!process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError(command + " did not end in " + DEADLINE);

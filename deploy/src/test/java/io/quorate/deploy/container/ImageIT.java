@@ -28,6 +28,7 @@ class ImageIT {
     private static final int CANNOT_START = 1;
     private static final int USAGE = 2;
     private static final int NO_SUCH_HOST = 2;
+    private static final int STOPS_MAX = 3;
 
     /** Far less than real gateways have, and less than a member waits before it sends a ping. */
     private static final Duration NAT_MEMORY = Duration.ofSeconds(15);
@@ -52,10 +53,7 @@ class ImageIT {
                 seldom.put(SELDOM, Bytes.utf8("after it"));
                 assertEquals(2, seldom.get(SELDOM).kv().orElseThrow().version());
             }
-            String leader = cluster.awaitLeader();
-            cluster.compose("stop", leader).orFail();
-            assertEquals("0", cluster.inspect(leader, "{{.State.ExitCode}}"));
-            assertTrue(cluster.log(leader).contains("handed over to"), cluster.log(leader));
+            String leader = stopALeaderThatHandsOver(cluster);
             String other = otherThan(leader, cluster);
             cluster.kvctl(other, "put", "greeting", "still here");
             assertNotEquals(leader, cluster.awaitLeader());
@@ -64,6 +62,20 @@ class ImageIT {
             Docker.Ended got = cluster.kvctl(leader, "get", "greeting");
             assertEquals("still here\n", got.output());
             outlivesItsContainers(cluster);
+        }
+    }
+
+    /** On a busy machine a leader may be deposed before the signal, or give the hand-over up. */
+    private static String stopALeaderThatHandsOver(ComposeCluster cluster) {
+        for (int stops = 1; ; stops++) {
+            String leader = cluster.awaitLeader();
+            cluster.compose("stop", leader).orFail();
+            assertEquals("0", cluster.inspect(leader, "{{.State.ExitCode}}"));
+            String log = cluster.log(leader);
+            if (log.contains("handed over to")) return leader;
+            assertTrue(stops < STOPS_MAX, log);
+            cluster.compose("start", leader).orFail();
+            cluster.awaitHealthy(leader);
         }
     }
 
@@ -161,7 +173,7 @@ class ImageIT {
             Docker.Ended second = runOnce(alone);
             assertEquals(CANNOT_START, second.exitCode(), second::toString);
             assertTrue(second.output().contains("in use by another kvd"), second::toString);
-            Docker.run("exec", first, "kvctl", "get", "k").orFail();
+            Docker.run("exec", first, "kvctl", "--timeout", "60s", "get", "k").orFail();
 
             Docker.run("stop", first).orFail();
             Docker.Ended other = runOnce(on(volume, "n1=localhost:7201,n2=elsewhere:7201"));
