@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.PortBinding;
 import com.github.dockerjava.api.model.Volume;
@@ -45,6 +46,9 @@ final class Containers implements Target {
 
     private static final int STOP_SECONDS = 30;
     private static final String DATA = "/var/lib/quorate";
+
+    /** A round asks for readiness itself, and is spared new processes every two seconds. */
+    private static final HealthCheck NO_HEALTH_CHECK = new HealthCheck().withTest(List.of("NONE"));
 
     private final DockerClient engine = DockerClientFactory.instance().client();
     private final Network network = Network.newNetwork();
@@ -129,6 +133,8 @@ final class Containers implements Target {
                             .withEnv(clock.map(_ -> WallClock.environmentInside()).orElse(Map.of()))
                             .withStartupCheckStrategy(new IsRunningStartupCheckStrategy())
                             .waitingFor(new NoWait())
+                            .withCreateContainerCmdModifier(
+                                    create -> create.withHealthcheck(NO_HEALTH_CHECK))
                             .withCreateContainerCmdModifier(
                                     create -> asInProduction(create.getHostConfig()));
         }

@@ -2,6 +2,9 @@ package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.Pages;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** One member of a cluster under test, as whoever tests it reaches and harms it. */
 interface Member {
 
@@ -20,6 +23,20 @@ interface Member {
     /** Whether its journal has room, by its own account; also if it gives none. */
     default boolean hasRoom() {
         return pages().metric("quorate_disk_wal_full") == 0;
+    }
+
+    /** One of its counters without labels. Waits for an answer, because silence is not zero. */
+    default double counter(String name) {
+        List<String> lines = new ArrayList<>();
+        Patience.await(
+                id() + " shows " + name,
+                () ->
+                        lines.addAll(
+                                pages().page("/metrics").stream()
+                                        .flatMap(String::lines)
+                                        .filter(line -> line.startsWith(name + " "))
+                                        .toList()));
+        return Double.parseDouble(lines.getFirst().substring(name.length()));
     }
 
     /** Deals a blow, and returns when it has come about. */

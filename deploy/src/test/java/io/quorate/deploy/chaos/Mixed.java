@@ -4,6 +4,7 @@ import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.Run;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
 import io.quorate.deploy.Lull;
 import io.quorate.verify.History;
 import io.quorate.verify.Operation;
@@ -18,6 +19,7 @@ final class Mixed {
 
     private static final int CLIENTS = 3;
     private static final int KEYS = 12;
+    private static final int BEGINNINGS_MAX = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LONGER_THAN_ANY = Duration.ofHours(1);
 
@@ -39,11 +41,17 @@ final class Mixed {
         seen = CompletableFuture.supplyAsync(() -> history(run), Thread.ofVirtual()::start);
     }
 
+    /** In a new cluster on a busy machine, the grant of their lease can outlast their timeout. */
     private static History history(Run run) {
-        try {
-            return run.run();
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError("interrupted while clients worked", interrupted);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return run.run();
+            } catch (KvException why) {
+                boolean mayBegin = run.soFar() == 0 && why.reason().mayPass();
+                if (!mayBegin || attempt == BEGINNINGS_MAX) throw why;
+            } catch (InterruptedException interrupted) {
+                throw new AssertionError("interrupted while clients worked", interrupted);
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Inflicts faults on a target, one after the other. A fault that leaves a majority alone lasts at
@@ -18,11 +19,20 @@ import java.util.Optional;
 final class Nemesis {
 
     private static final int WRITES_BETWEEN = 100;
+    private static final int QUORUM_OPERATIONS_BETWEEN = 10;
+
+    /** On a busy machine the clients write almost as fast as a new JVM applies. */
+    private static final Duration UNDER_FULL_LOAD = Duration.ofSeconds(2);
 
     private final Target target;
     private final Timeline timeline;
+    private final LongSupplier quorumOperations;
 
-    Nemesis(Target target, Timeline timeline) {
+    /**
+     * @param quorumOperations how many the clients of the quorum keyspace have made
+     */
+    Nemesis(Target target, Timeline timeline, LongSupplier quorumOperations) {
+        this.quorumOperations = quorumOperations;
         this.target = target;
         this.timeline = timeline;
     }
@@ -86,17 +96,20 @@ final class Nemesis {
         wounds.forEach(Wound::mend);
     }
 
-    /** Waits until all members are there and ready, and writes are acknowledged. */
+    /** Waits until all members are there and ready, and both kinds of keyspaces serve. */
     void settle() {
         target.members().forEach(this::awaitReady);
+        long enough = quorumOperations.getAsLong() + QUORUM_OPERATIONS_BETWEEN;
         awaitWrites();
+        Patience.await("the quorum clients go on", () -> quorumOperations.getAsLong() >= enough);
     }
 
-    /** A member that has started catches up under the full load. */
+    /** A member that has started catches up under the full load, unless that takes long. */
     private void awaitReady(Member member) {
         if (member.pages().isReady()) return;
         Lull.during(() -> awaitPage(member, "/livez"));
-        awaitPage(member, "/readyz");
+        if (Patience.within(UNDER_FULL_LOAD, member.pages()::isReady)) return;
+        Lull.during(() -> awaitPage(member, "/readyz"));
     }
 
     private static void awaitPage(Member member, String path) {

@@ -40,7 +40,7 @@ final class NetworkFaults {
 
     private static Set<Blow> possible() {
         Set<Blow> possible = EnumSet.noneOf(Blow.class);
-        boolean canDrop = isPossible(dropping("--append", "INPUT", FROM_ANYONE, "--sport"));
+        boolean canDrop = isPossible(dropping("--append", "INPUT", FROM_ANYONE, "tcp", "--sport"));
         boolean canShape = isPossible(shaping("add", "lo"));
         Tool.expect(canDrop, "a way to cut a network in one direction (root, nsenter, iptables)");
         Tool.expect(canShape, "a way to slow a network (root, nsenter, tc with tbf)");
@@ -56,8 +56,8 @@ final class NetworkFaults {
 
     /** At their port members speak to each other, whichever of the two has connected. */
     private static List<String> dropping(
-            String action, String chain, List<String> source, String side) {
-        List<String> rule = List.of("--protocol", "tcp", side, Integer.toString(Target.PEERS));
+            String action, String chain, List<String> source, String protocol, String side) {
+        List<String> rule = List.of("--protocol", protocol, side, Integer.toString(Target.PEERS));
         return joined(
                 List.of("iptables", "--wait", action, chain),
                 source,
@@ -109,8 +109,9 @@ final class NetworkFaults {
     }
 
     private void packets(String action, String chain, List<String> source) {
-        within(dropping(action, chain, source, "--sport"));
-        within(dropping(action, chain, source, "--dport"));
+        within(dropping(action, chain, source, "tcp", "--sport"));
+        within(dropping(action, chain, source, "tcp", "--dport"));
+        within(dropping(action, chain, source, "udp", "--dport")); // the probes of liveness
     }
 
     /** An engine numbers the devices of a container by how often it was connected. */

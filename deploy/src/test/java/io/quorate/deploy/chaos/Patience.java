@@ -1,9 +1,12 @@
 package io.quorate.deploy.chaos;
 
+import io.quorate.client.KvException;
+
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /** Waiting: for a claim, with a deadline, or for a fault to have lasted. */
 final class Patience {
@@ -14,17 +17,56 @@ final class Patience {
     private static final long POLL_MILLIS = 50;
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 
+    /** Ends an attempt that can show nothing any more. */
+    static final class Spoiled extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        Spoiled(String why) {
+            super(why);
+        }
+    }
+
     private Patience() {}
 
     /** Waits until a claim is true. */
     static void await(String claim, BooleanSupplier isTrue) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
+        if (!within(DEADLINE, isTrue)) throw missed(claim, null);
+    }
+
+    /** Whether a claim comes true in some time. */
+    static boolean within(Duration time, BooleanSupplier isTrue) {
+        long end = System.nanoTime() + time.toNanos();
         while (!isTrue.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("not within " + DEADLINE + ": " + claim);
+            if (System.nanoTime() - end > 0) return false;
+            pass(Duration.ofMillis(POLL_MILLIS));
+        }
+        return true;
+    }
+
+    /**
+     * Makes numbered attempts until one succeeds, and returns its number. A call that fails for a
+     * reason that may pass only ends its attempt.
+     */
+    static int attempt(String claim, IntPredicate succeeds) {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        RuntimeException last = null;
+        for (int number = 1; System.nanoTime() - end < 0; number++) {
+            try {
+                if (succeeds.test(number)) return number;
+            } catch (KvException why) {
+                if (!why.reason().mayPass()) throw why;
+                last = why;
+            } catch (Spoiled why) {
+                last = why;
             }
             pass(Duration.ofMillis(POLL_MILLIS));
         }
+        throw missed(claim, last);
+    }
+
+    private static AssertionError missed(String claim, Throwable cause) {
+        return new AssertionError("not within " + DEADLINE + ": " + claim, cause);
     }
 
     /** Lets some time pass. */

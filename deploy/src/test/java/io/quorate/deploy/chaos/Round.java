@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One round: a cluster of its own, three kinds of clients, the faults that a seed draws, and the
- * verdict. What the mixed clients saw is judged by the checkers of {@code kvctl verify}, what was
- * written once by each member's own state, and what was counted by the sums.
+ * One round: a cluster of its own, four kinds of clients, the faults that a seed draws, and the
+ * verdict. What the mixed clients and those of a quorum keyspace saw is judged by the checkers of
+ * {@code kvctl verify}, what was written once by each member's own state, and what was counted by
+ * the sums. Then, without load, come {@link BothSides} and {@link ReadRepair}.
  */
 final class Round {
 
@@ -41,12 +42,21 @@ final class Round {
     Result play() {
         try (var client = PatientClient.of(String.join(",", target.addresses()))) {
             OwnGroup.create(client, APART);
-            return play(client);
+            try (var three = new Ring(client, "three", 3, target.members());
+                    var two = new Ring(client, "two", 2, target.members())) {
+                Result result = play(client);
+                if (result.wrong().isEmpty() && target.blows().contains(Blow.DEAF)) {
+                    BothSides.show(three);
+                    ReadRepair.show(two);
+                }
+                return result;
+            }
         }
     }
 
     private Result play(KvClient client) {
-        try (var writers = new Writers(target.addresses(), timeline);
+        try (var quorum = new QuorumClients(target.addresses(), seed);
+                var writers = new Writers(target.addresses(), timeline);
                 var counters = new Counters(target.addresses(), KEYSPACES)) {
             List<Mixed> mixed =
                     KEYSPACES.stream()
@@ -54,7 +64,7 @@ final class Round {
                             .toList();
             try {
                 mixed.forEach(each -> Patience.await("the mixed clients work", each::hasBegun));
-                var nemesis = new Nemesis(target, timeline);
+                var nemesis = new Nemesis(target, timeline, quorum::soFar);
                 nemesis.settle();
                 Schedule.of(seed, target.blows()).forEach(nemesis::inflict);
             } finally {
@@ -62,6 +72,7 @@ final class Round {
             }
             counters.stop();
             writers.stop();
+            wrong.addAll(quorum.judge());
             Map<String, History> seen = new TreeMap<>();
             for (Mixed each : mixed) {
                 seen.put(each.keyspace(), each.seen());
@@ -73,7 +84,7 @@ final class Round {
             if (counters.total() == 0) wrong.add("nothing was counted");
             Patience.await("the states of all members are alike", () -> areAlike(client));
             List<String> ids = target.members().stream().map(Member::id).toList();
-            return new Result(seed, ids, timeline, seen, counters.total(), wrong);
+            return new Result(seed, ids, timeline, seen, quorum.soFar(), counters.total(), wrong);
         }
     }
 
@@ -97,6 +108,7 @@ final class Round {
      * What a round came to.
      *
      * @param seen all that the mixed clients saw, by keyspace
+     * @param ofQuorum how many operations in the quorum keyspace were judged
      * @param counted how many increments were done
      * @param wrong what no correct store would have done, in words
      */
@@ -105,6 +117,7 @@ final class Round {
             List<String> members,
             Timeline timeline,
             Map<String, History> seen,
+            long ofQuorum,
             long counted,
             List<String> wrong) {
 

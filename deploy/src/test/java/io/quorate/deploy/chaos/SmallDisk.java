@@ -20,6 +20,8 @@ final class SmallDisk implements AutoCloseable {
     /** The journal's segments and a store of a round take a fifth of it. */
     private static final String SIZE = "768M";
 
+    private static final long WRITTEN_BYTES = 8 << 20;
+
     /** The user of the image, to whom the volume of a container belongs. */
     private static final String OWNER = "7101:7101";
 
@@ -75,9 +77,18 @@ final class SmallDisk implements AutoCloseable {
         return mounted;
     }
 
-    /** Leaves no room: writes to it until there is none. */
+    /** Leaves no room: claims most of it, which is quick, and writes until the rest is gone. */
     void fill() {
-        Machine.can(List.of("dd", "if=/dev/zero", "of=" + filler, "bs=1M"));
+        long most = mounted.toFile().getUsableSpace() - WRITTEN_BYTES;
+        Machine.can(List.of("fallocate", "--length", Long.toString(most), filler.toString()));
+        Machine.can(
+                List.of(
+                        "dd",
+                        "if=/dev/zero",
+                        "of=" + filler,
+                        "bs=1M",
+                        "oflag=append",
+                        "conv=notrunc"));
     }
 
     /** Makes room again. */

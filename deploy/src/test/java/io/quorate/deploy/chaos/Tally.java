@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param killsOfLeaders of those, of members that led
  * @param written writes of new keys that were acknowledged
  * @param judged operations of the mixed clients
+ * @param ofQuorum operations in the quorum keyspace
  * @param counted increments
  * @param gapsMillis from the kill of a leader to an acknowledged write, ascending
  */
@@ -26,10 +27,11 @@ record Tally(
         long killsOfLeaders,
         long written,
         long judged,
+        long ofQuorum,
         long counted,
         List<Double> gapsMillis) {
 
-    static final Tally NOTHING = new Tally(0, 0, 0, 0, 0, 0, List.of());
+    static final Tally NOTHING = new Tally(0, 0, 0, 0, 0, 0, 0, List.of());
 
     static Tally of(Round.Result result) {
         Timeline timeline = result.timeline();
@@ -39,6 +41,7 @@ record Tally(
                 timeline.killsOfLeaders().size(),
                 timeline.acknowledgedSoFar(),
                 result.seen().values().stream().mapToLong(History::size).sum(),
+                result.ofQuorum(),
                 result.counted(),
                 timeline.gapsMillis());
     }
@@ -50,6 +53,7 @@ record Tally(
                 killsOfLeaders + other.killsOfLeaders,
                 written + other.written,
                 judged + other.judged,
+                ofQuorum + other.ofQuorum,
                 counted + other.counted,
                 Stream.concat(gapsMillis.stream(), other.gapsMillis.stream()).sorted().toList());
     }
@@ -72,6 +76,7 @@ record Tally(
                 Long.toString(killsOfLeaders),
                 Long.toString(written),
                 Long.toString(judged),
+                Long.toString(ofQuorum),
                 Long.toString(counted),
                 "gaps:" + gaps);
     }
@@ -79,7 +84,7 @@ record Tally(
     /** A round's figures from its line. */
     static Tally parse(String line) {
         String[] words = line.split(" ", -1);
-        String gaps = words[5].substring("gaps:".length());
+        String gaps = words[6].substring("gaps:".length());
         return new Tally(
                 1,
                 Long.parseLong(words[0]),
@@ -87,6 +92,7 @@ record Tally(
                 Long.parseLong(words[2]),
                 Long.parseLong(words[3]),
                 Long.parseLong(words[4]),
+                Long.parseLong(words[5]),
                 gaps.isEmpty()
                         ? List.of()
                         : Arrays.stream(gaps.split(",")).map(Double::valueOf).toList());
@@ -97,13 +103,15 @@ record Tally(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%d rounds, %d kills, %d of leaders; %d writes kept, %d operations judged, %d"
-                        + " increments counted once; from a leader's kill to a write: %s",
+                "%d rounds, %d kills, %d of leaders; %d writes kept, %d operations judged and %d"
+                        + " in a quorum keyspace, %d increments counted once; from a leader's kill"
+                        + " to a write: %s",
                 rounds,
                 kills,
                 killsOfLeaders,
                 written,
                 judged,
+                ofQuorum,
                 counted,
                 gaps());
     }
