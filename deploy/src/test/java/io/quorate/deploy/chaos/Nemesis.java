@@ -80,7 +80,7 @@ final class Nemesis {
             }
             case Fault.RollingRestart _ -> {
                 for (Member member : target.members()) {
-                    Role role = member == leader() ? Role.LEADER : Role.FOLLOWER;
+                    Role role = member.equals(leader()) ? Role.LEADER : Role.FOLLOWER;
                     strike(Blow.STOP, member, role).mend();
                     awaitReady(member);
                 }
@@ -130,7 +130,7 @@ final class Nemesis {
     }
 
     private List<Member> followersOf(Member leader) {
-        return target.members().stream().filter(member -> member != leader).toList();
+        return target.members().stream().filter(member -> !member.equals(leader)).toList();
     }
 
     private Member pick(Victim.Follower victim, Member leader) {
@@ -173,7 +173,7 @@ final class Nemesis {
     private Wound deafen(Member member, Member leader, List<Member> to) {
         long fromNanos = timeline.now();
         to.forEach(member::deafenTo);
-        Role role = member == leader ? Role.LEADER : Role.FOLLOWER;
+        Role role = member.equals(leader) ? Role.LEADER : Role.FOLLOWER;
         Runnable undo = () -> to.forEach(member::hearAgain);
         return new Wound(member, Blow.DEAF, role, fromNanos, undo, timeline);
     }

@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 final class Patience {
 
     /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
-    private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final long POLL_MILLIS = 50;
     private static final CountDownLatch NEVER = new CountDownLatch(1);

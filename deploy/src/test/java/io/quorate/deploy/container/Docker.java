@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class Docker {
 
     /** An image is built, and containers are stopped gracefully, in far less. */
-    private static final Duration DEADLINE = Duration.ofSeconds(180);
+    private static final Duration DEADLINE = Duration.ofMinutes(3);
 
     /**
      * A command that ran to its end.
