@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class Docker {
 
     /** An image is built, and containers are stopped gracefully, in far less. */
-    private static final Duration DEADLINE = Duration.ofSeconds(180);
+    private static final Duration DEADLINE = Duration.ofMinutes(3);
 
     /**
      * A command that ran to its end.
@@ -52,7 +52,9 @@ public final class Docker {
         try {
             Process process = builder.start();
             process.getOutputStream().close();
-            var output = CompletableFuture.supplyAsync(() -> read(process));
+            var output =
+                    CompletableFuture.supplyAsync(
+                            () -> read(process), Thread.ofPlatform().daemon()::start);
             if (!process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new AssertionError(command + " did not end in " + DEADLINE);
