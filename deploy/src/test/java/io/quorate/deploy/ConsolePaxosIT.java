@@ -18,7 +18,7 @@ class ConsolePaxosIT {
     void itSpeaksOfBallotsAndCountsByTheWriteQuorum() {
         try (var cluster = LocalCluster.started("console-paxos", 1, "--engine", "paxos")) {
             String page = "http://" + cluster.awaitLeader().httpAddress() + "/console";
-            try (var browser = new Chromium(program, directory, page, "light")) {
+            try (var browser = new Chromium(program, directory, page)) {
                 browser.await(textOf("state") + " === 'healthy'");
                 assertEquals("Ballot", browser.evaluate(textOf("round-title")));
 
