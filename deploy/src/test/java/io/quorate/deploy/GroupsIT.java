@@ -57,7 +57,9 @@ class GroupsIT {
                 DEADLINE,
                 "leads several groups",
                 () ->
-                        client.groups().listAsync(node.clientAddress()).join().groups().stream()
+                        PatientClient.reached(() -> client.groups().listAsync(node.clientAddress()))
+                                        .groups()
+                                        .stream()
                                         .filter(group -> group.leader().equals(node.id()))
                                         .count()
                                 >= 2);

@@ -255,7 +255,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static boolean leads(KvdProcess leader, KvClient client, String... voters) {
-        MemberStatus status = client.statusAsync(leader.clientAddress()).join();
+        MemberStatus status =
+                PatientClient.reached(() -> client.statusAsync(leader.clientAddress()));
         List<String> now = status.members().stream().map(Peer::id).toList();
         return status.phase() == Phase.SETTLED && now.equals(List.of(voters));
     }

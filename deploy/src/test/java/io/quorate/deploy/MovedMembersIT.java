@@ -93,7 +93,7 @@ class MovedMembersIT {
     }
 
     private static List<String> peers(KvClient client, String address) {
-        return client.statusAsync(address).join().members().stream()
+        return PatientClient.reached(() -> client.statusAsync(address)).members().stream()
                 .map(Peer::peerAddress)
                 .toList();
     }

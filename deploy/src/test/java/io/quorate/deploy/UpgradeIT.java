@@ -124,7 +124,8 @@ class UpgradeIT {
     }
 
     private static int version(KvClient client, KvdProcess node) {
-        return client.statusAsync(node.clientAddress()).join().clusterVersion();
+        return PatientClient.reached(() -> client.statusAsync(node.clientAddress()))
+                .clusterVersion();
     }
 
     /** What {@code kvctl digest} compares by an entry of the log. */

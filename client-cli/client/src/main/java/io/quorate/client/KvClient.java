@@ -161,7 +161,8 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     }
 
     /**
-     * Asks one member for its status. This works without a quorum too.
+     * Asks one member for its status. This works without a quorum too. If the client has known the
+     * member as down, the call fails at once and begins a new connection, so ask again.
      *
      * @param address host:port of its client listener
      */
