@@ -18,10 +18,11 @@ TEXT
 # shellcheck source=deploy/bench/nodes.sh
 source "$(dirname -- "${BASH_SOURCE[0]}")/nodes.sh"
 other=${1-}
-[[ -x $other/bin/kvd ]] && shift || other=''
+if [[ -x $other/bin/kvd ]]; then shift; else other=''; fi
 warmup=180 seconds=40 clients=64
 read_numbers 'warmup seconds clients' "$@"
 [[ -n $other ]] || fail "the first argument must be the directory of a distribution"
+((seconds >= 10)) || fail "--seconds must be at least 10"
 
 # Side 0 is this build, and side 1 the other. Side s has the processes 4s to 4s + 3: three nodes,
 # and the load.
