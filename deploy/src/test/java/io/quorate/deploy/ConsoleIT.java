@@ -83,9 +83,7 @@ class ConsoleIT {
         browser.prefer("light");
     }
 
-    /**
-     * The node that is shown is left alone, whoever leads by then. It is the one that is not calm.
-     */
+    /** No fault hits n1, whose page is shown. Only n1 has the short election timeout. */
     private void showsItsTrouble(LocalCluster cluster, Chromium browser) {
         KvdProcess shown = cluster.node("n1");
         KvdProcess paused = cluster.awaitLeader();
@@ -249,7 +247,7 @@ class ConsoleIT {
         browser.await("(" + found + ".click(), true)");
     }
 
-    private static String textOf(String id) {
+    static String textOf(String id) {
         return "document.getElementById('" + id + "').textContent";
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.deploy;
 
+import static io.quorate.deploy.ConsoleIT.textOf;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
@@ -44,9 +46,5 @@ class ConsolePaxosIT {
                 """
                         .formatted(up, role)
                         .replace('\n', ' '));
-    }
-
-    private static String textOf(String id) {
-        return "document.getElementById('" + id + "').textContent";
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** The pages that a node serves, wherever it runs. Thread-safe. */
 public final class Pages implements AutoCloseable {
 
-    /** A node that is paused holds up whoever asks it for so long. */
+    /** Short, because a question to a paused node takes all of this time. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** For a node that has to answer, however busy the machine is. */
