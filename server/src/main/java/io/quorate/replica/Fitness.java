@@ -73,6 +73,11 @@ final class Fitness {
         isStalled = true;
     }
 
+    /** Whether the store has refused the last batch. */
+    boolean isStalled() {
+        return isStalled;
+    }
+
     /** The store took a batch. */
     void applied() {
         isStalled = false;

@@ -43,6 +43,7 @@ public final class Replica implements Resident {
     private final Raising raising;
     private final Clocking clocking;
     private final Serving serving;
+    private final Solitude solitude;
     private final Proposing writes;
     private final Reads reads;
     private final PendingChanges changes = new PendingChanges();
@@ -86,6 +87,7 @@ public final class Replica implements Resident {
         this.raising = new Raising(bearings, state);
         this.clocking = new Clocking(bearings, state);
         this.serving = new Serving(bearings, state);
+        this.solitude = new Solitude(bearings, state);
         this.writes = new Proposing(clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
@@ -180,7 +182,9 @@ public final class Replica implements Resident {
         step(new Input.TurnEnds());
         connect();
         apply();
-        reads.applied(state.applied().index());
+        solitude.turnEnds();
+        boolean goesFirst = fitness.isStalled() && solitude.hasAllThatWasShown();
+        reads.applied(goesFirst ? bearings.commitIndex() : state.applied().index());
         clocking.look(nowNanos);
         digests.turnEnds(nowNanos);
         ports.watches().turnEnds(bearings.round());

@@ -252,6 +252,10 @@ final class ReplicaMember implements Durability, Observer {
         isDiskStuck = isStuck;
     }
 
+    void flushStore() {
+        ((MemoryStore) shelf.live()).flush();
+    }
+
     void stallStore(boolean isStalled) {
         ((MemoryStore) shelf.live()).stall(isStalled);
     }
