@@ -41,6 +41,7 @@ import java.util.List;
 @Timeout(300)
 class CallMemoryTest {
 
+    private static final String REFUSED = "quorate_server_requests_refused_total";
     private static final int KEYS = 8;
     private static final int CONNECTIONS = 10;
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);
@@ -161,9 +162,10 @@ class CallMemoryTest {
                         nCopies(20, PipelineRequest.newBuilder().addOperations(get).build()));
         requests.addAll(nCopies(5, PipelineRequest.newBuilder().addOperations(put).build()));
         int logged = server.log().length();
+        double refused = server.metric(REFUSED);
         try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
             senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
-            server.await("ended", () -> senders.ended() > 0);
+            server.await("refused", () -> server.metric(REFUSED) > refused);
             assertServes();
         }
         assertFalse(server.log().substring(logged).contains("OutOfMemoryError"), server::log);

@@ -18,6 +18,7 @@ import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.EarlyRequests;
 import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.memory.RequestStreams;
 import io.quorate.adapter.grpc.memory.UnreadAnswers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.PeerService;
@@ -116,6 +117,7 @@ public final class GrpcServers {
         line = new LeaderLine(loop, memory.buffers());
         fromPeers = new PeerService(links, mailboxes);
         var bounding = new Bounding(memory, new Failures(links.directory()));
+        var streams = new RequestStreams();
         var meantForHere = new MeantForHere(links.self().clusterId());
         clients =
                 builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
@@ -125,6 +127,7 @@ public final class GrpcServers {
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(Metered.factory(memory, loop))
                         .intercept(bounding)
+                        .intercept(streams)
                         .intercept(meantForHere)
                         .addServices(groups.services(ByGroup.Port.CLIENTS))
                         .addService(health.getHealthService())
@@ -132,7 +135,7 @@ public final class GrpcServers {
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
         List<Connections> ports = List.of(clientConnections, peerConnections);
-        early = new EarlyRequests(ports, memory.answers());
+        early = new EarlyRequests(ports, streams, memory.answers(), loop);
         every(UnreadAnswers.LOOK_MILLIS, early::look);
         for (Connections connections : ports) {
             var unread = new UnreadAnswers(connections, memory.answers());
@@ -146,7 +149,7 @@ public final class GrpcServers {
                         .addService(fromPeers);
         for (ServerServiceDefinition service : groups.services(ByGroup.Port.PEERS)) {
             ofPeers.addService(
-                    ServerInterceptors.interceptForward(service, meantForHere, bounding));
+                    ServerInterceptors.interceptForward(service, meantForHere, streams, bounding));
         }
         peers = ofPeers.build();
         setServing(false);

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorate.adapter.grpc.transport.Connections;
 
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * Ends streams whose clients have sent ahead, before their requests use up the memory outside the
@@ -22,11 +23,16 @@ public final class EarlyRequests extends ChannelInboundHandlerAdapter {
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<Connections> ports;
+    private final RequestStreams streams;
     private final AnswerRoom room;
+    private final Executor loop;
     private long lookedNanos = System.nanoTime();
 
-    public EarlyRequests(List<Connections> ports, AnswerRoom room) {
+    public EarlyRequests(
+            List<Connections> ports, RequestStreams streams, AnswerRoom room, Executor loop) {
         this.ports = List.copyOf(ports);
+        this.streams = streams;
+        this.loop = loop;
         this.room = room;
     }
 
@@ -43,11 +49,26 @@ public final class EarlyRequests extends ChannelInboundHandlerAdapter {
     /** Streams share their buffers, so ending only some of them might free nothing. */
     public void look() {
         if (!room.isOverrun()) return;
-        List<OpenStream> all =
-                ports.stream().flatMap(port -> OpenStream.allOf(port).stream()).toList();
-        if (all.stream().mapToLong(OpenStream::earlyBytes).sum() <= HARMLESS_BYTES) return;
-        for (OpenStream open : all) {
+        List<OpenStream> ahead =
+                ports.stream()
+                        .flatMap(port -> OpenStream.allOf(port).stream())
+                        .filter(open -> open.earlyBytes() > 0)
+                        .toList();
+        if (areHarmless(ahead)) return;
+        streams.refuseThoseHeldBack();
+        // Refusals leave in tasks that wait already, and that frees their calls' buffers.
+        loop.execute(() -> resetUnlessHarmless(ahead));
+    }
+
+    /** What is left belongs to clients that do not even read their refusals. */
+    private static void resetUnlessHarmless(List<OpenStream> ahead) {
+        if (areHarmless(ahead)) return;
+        for (OpenStream open : ahead) {
             if (open.earlyBytes() > 0) open.end();
         }
+    }
+
+    private static boolean areHarmless(List<OpenStream> ahead) {
+        return ahead.stream().mapToLong(OpenStream::earlyBytes).sum() <= HARMLESS_BYTES;
     }
 }

@@ -71,6 +71,13 @@ public final class Metered extends ServerStreamTracer {
         whenTooMuch = end;
     }
 
+    /** Has the service end the call, because there is no room for what it sends. On the loop. */
+    void refuseNow() {
+        if (!isTooMuch) memory.requests().refuse();
+        isTooMuch = true;
+        whenTooMuch.run();
+    }
+
     /** Whether there was no room for the last bytes. */
     boolean isTooMuch() {
         return isTooMuch;

@@ -1,0 +1,163 @@
+package io.quorate.adapter.grpc.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.adapter.grpc.transport.Connections;
+import io.quorate.adapter.grpc.transport.OneLoop;
+import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PutRequest;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Streams that send 20 MB ahead, at a member whose buffers are full. */
+@Timeout(60)
+final class EarlyRequestsTest {
+
+    private static final int STREAMS = 40;
+    private static final int BATCH_BYTES = 500_000;
+
+    private final OneLoop loop = new OneLoop();
+    private final Connections connections = new Connections(1, _ -> {});
+    private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
+    private final Failures failures = new Failures(new PeerDirectory());
+    private final RequestStreams streams = new RequestStreams();
+    private final AnswerRoom full = new AnswerRoom(0, () -> 1, System::nanoTime);
+    private final EarlyRequests early =
+            new EarlyRequests(List.of(connections), streams, full, loop.loop);
+    private final List<Runnable> endings = new ArrayList<>();
+    private final BlockingQueue<Object> atServices = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Object> atClients = new LinkedBlockingQueue<>();
+    private Server server;
+    private ManagedChannel channel;
+
+    @BeforeEach
+    void start() throws IOException {
+        server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .bossEventLoopGroup(loop.loop)
+                        .workerEventLoopGroup(loop.loop)
+                        .channelFactory(() -> Sockets.server(connections))
+                        .directExecutor()
+                        .flowControlWindow(64 << 20)
+                        .addStreamTracerFactory(Metered.factory(memory, loop.loop))
+                        .intercept(new Bounding(memory, failures))
+                        .intercept(streams)
+                        .addService(new Busy())
+                        .build()
+                        .start();
+        channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
+                        .usePlaintext()
+                        .build();
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        server.shutdownNow();
+        loop.close();
+    }
+
+    /** Asks for no batch. If it is to end a stream, it first has an answer to give. */
+    private final class Busy extends KvGrpc.KvImplBase {
+        @Override
+        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> answers) {
+            ((ServerCallStreamObserver<PipelineResponse>) answers).disableAutoRequest();
+            Runnable ending =
+                    () -> {
+                        answers.onNext(PipelineResponse.getDefaultInstance());
+                        answers.onError(failures.of(Bounding.TOO_MANY_REQUESTS));
+                    };
+            Metered.ofCall().whenTooMuch(() -> endings.add(ending));
+            return new Collecting<>(atServices);
+        }
+    }
+
+    private record Collecting<T>(BlockingQueue<Object> all) implements StreamObserver<T> {
+        @Override
+        public void onNext(T message) {
+            all.add(message);
+        }
+
+        @Override
+        public void onError(Throwable why) {
+            all.add(why);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    @Test
+    void theirBuffersAreFreeAtOnceAndTheirClientsLearnEveryOutcome() throws InterruptedException {
+        sendAhead();
+        loop.run(early::look);
+        assertEquals(0, earlyBytes());
+        assertEquals(0, memory.requests().held());
+        assertTrue(atServices.isEmpty(), "nothing of the rest is done");
+
+        loop.run(() -> endings.forEach(Runnable::run));
+        int answers = 0;
+        for (int i = 0; i < 2 * STREAMS; i++) {
+            if (atClients.take() instanceof StatusRuntimeException why) {
+                assertEquals(
+                        ErrorReason.OVERLOADED, Failures.detail(Failures.rpc(why)).getReason());
+            } else {
+                answers++;
+            }
+        }
+        assertEquals(STREAMS, answers);
+    }
+
+    private void sendAhead() {
+        var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[BATCH_BYTES]));
+        var batch =
+                PipelineRequest.newBuilder()
+                        .addOperations(PipelineOperation.newBuilder().setPut(put))
+                        .build();
+        for (int i = 0; i < STREAMS; i++) {
+            KvGrpc.newStub(channel).pipeline(new Collecting<>(atClients)).onNext(batch);
+        }
+        long framedBytes = 5 + batch.getSerializedSize();
+        while (earlyBytes() < STREAMS * framedBytes) Thread.onSpinWait();
+    }
+
+    private long earlyBytes() {
+        var sum = new AtomicLong();
+        loop.run(
+                () ->
+                        OpenStream.allOf(connections)
+                                .forEach(open -> sum.addAndGet(open.earlyBytes())));
+        return sum.get();
+    }
+}
