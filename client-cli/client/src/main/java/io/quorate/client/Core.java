@@ -63,8 +63,6 @@ final class Core {
     /** Looks host names up. */
     interface HostNames {
 
-        HostNames OF_JVM = host -> List.of(InetAddress.getAllByName(host));
-
         /** All addresses of a name, the best first. */
         List<InetAddress> find(String host) throws UnknownHostException;
     }

@@ -161,8 +161,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     }
 
     /**
-     * Asks one member for its status. This works without a quorum too. If the client has known the
-     * member as down, the call fails at once and begins a new connection, so ask again.
+     * Asks one member for its status. This works without a quorum too.
      *
      * @param address host:port of its client listener
      */
@@ -286,7 +285,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         private Optional<Executor> executor = Optional.empty();
         private ClientMetrics metrics = new NoMetrics();
         private List<ClientInterceptor> interceptors = List.of();
-        private Core.HostNames hostNames = Core.HostNames.OF_JVM;
+        private Core.HostNames hostNames = new FreshNames(System::nanoTime);
 
         private Builder() {}
 

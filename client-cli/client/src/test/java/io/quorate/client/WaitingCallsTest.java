@@ -61,7 +61,7 @@ final class WaitingCallsTest extends ClientCases {
                 10,
                 Batching.NEVER,
                 Optional.empty(),
-                Core.HostNames.OF_JVM,
+                new FreshNames(System::nanoTime),
                 new NoMetrics(),
                 List.of());
     }

@@ -1,0 +1,60 @@
+package io.quorate.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Looks names up so that a member that has moved is found within a second. The JVM keeps the answer
+ * for a name for 30 seconds, and a library must not change that for its whole process. But the JVM
+ * tells upper from lower case, and DNS does not (RFC 4343). So each second has its own spelling.
+ * Safe to share between threads.
+ */
+final class FreshNames implements Core.HostNames {
+
+    /** These letters give 32 spellings, so the JVM has forgotten one when it comes again. */
+    private static final int LETTERS_MAX = 5;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    private final LongSupplier clock;
+    private final long begunNanos;
+
+    /**
+     * @param clock monotonic, in nanoseconds
+     */
+    FreshNames(LongSupplier clock) {
+        this.clock = clock;
+        this.begunNanos = clock.getAsLong();
+    }
+
+    @Override
+    public List<InetAddress> find(String host) throws UnknownHostException {
+        long second = (clock.getAsLong() - begunNanos) / SECOND_NANOS;
+        try {
+            return List.of(InetAddress.getAllByName(spelled(host, second)));
+        } catch (UnknownHostException unknown) {
+            // A program may have a resolver of its own that minds the case.
+            return List.of(InetAddress.getAllByName(host));
+        }
+    }
+
+    /** Each bit of the second turns one letter. With fewer letters, a spelling lasts longer. */
+    static String spelled(String host, long second) {
+        char[] name = host.toCharArray();
+        int bit = LETTERS_MAX;
+        for (int i = 0; i < name.length && bit > 0; i++) {
+            if (!Character.isLetter(name[i])) continue;
+            bit--;
+            if ((second >> bit & 1) == 1) name[i] = turned(name[i]);
+        }
+        return new String(name);
+    }
+
+    private static char turned(char letter) {
+        return Character.isUpperCase(letter)
+                ? Character.toLowerCase(letter)
+                : Character.toUpperCase(letter);
+    }
+}

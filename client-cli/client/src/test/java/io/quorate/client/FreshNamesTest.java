@@ -1,0 +1,78 @@
+package io.quorate.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+
+final class FreshNamesTest {
+
+    private static final String NAME = "kv-0.kv.test";
+
+    /** A JVM chooses its resolver once, so this runs in one of its own. */
+    static final class Moving {
+
+        private Moving() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
+            var nanos = new AtomicLong();
+            var names = new FreshNames(nanos::get);
+            // Unlike DNS, the JDK's own file of hosts minds the case.
+            String spellings = String.join(" ", spellings(NAME));
+            for (String address : List.of("127.0.0.2", "127.0.0.3")) {
+                Files.writeString(hosts, address + " " + spellings + "\n");
+                System.out.print(names.find(NAME).getFirst().getHostAddress() + " ");
+                nanos.addAndGet(1_000_000_000);
+            }
+            System.out.print(InetAddress.getByName(NAME).getHostAddress());
+        }
+    }
+
+    @Test
+    void aNewAddressIsFoundAfterASecondWhileTheJvmKeepsTheOld(@TempDir Path directory)
+            throws IOException, InterruptedException {
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+                                "-Dsun.net.inetaddr.ttl=3600",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Moving.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        assertEquals("127.0.0.2 127.0.0.3 127.0.0.2", output);
+    }
+
+    @Test
+    void noSpellingComesAgainWhileTheJvmRemembersIt() {
+        assertEquals(32, spellings(NAME).size());
+        assertEquals(NAME, FreshNames.spelled(NAME, 32));
+    }
+
+    @Test
+    void aShortNameSharesTheTimeAmongItsSpellings() {
+        assertEquals(List.of("kv1", "kV1", "Kv1", "KV1"), spellings("kv1"));
+        assertEquals("kV1", FreshNames.spelled("kv1", 8));
+    }
+
+    private static List<String> spellings(String host) {
+        return LongStream.range(0, 32)
+                .mapToObj(second -> FreshNames.spelled(host, second))
+                .distinct()
+                .toList();
+    }
+}
