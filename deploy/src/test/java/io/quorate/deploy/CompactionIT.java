@@ -65,8 +65,7 @@ class CompactionIT {
                 "the past before revision 30 is given up, and removed\n",
                 cluster.kvctl(0, "compact", "--physical", "30").text());
         for (KvdProcess node : cluster.nodes()) {
-            MemberStatus status =
-                    PatientClient.reached(() -> client.statusAsync(node.clientAddress()));
+            MemberStatus status = client.statusAsync(node.clientAddress()).join();
             assertEquals(30, status.compactedRevision());
             assertEquals(30, status.removedRevision());
             node.await(PATIENCE, "counts it as removed", () -> isRemoved(node));

@@ -201,10 +201,7 @@ class GroupClientIT {
                 DEADLINE,
                 "has no group for " + keyspace,
                 () ->
-                        PatientClient.reached(
-                                        () -> admin.groups().listAsync(leader.clientAddress()))
-                                .groups()
-                                .stream()
+                        admin.groups().listAsync(leader.clientAddress()).join().groups().stream()
                                 .noneMatch(group -> group.keyspace().equals(keyspace)));
     }
 
@@ -329,12 +326,8 @@ class GroupClientIT {
         kvctl(1, "lease list --keyspace nowhere");
         assertShows("in group 2, and removed", "compact --physical --keyspace orders " + revision);
         String member = cluster.nodes().getFirst().clientAddress();
-        assertEquals(
-                revision,
-                PatientClient.reached(() -> client.inGroup(ORDERS).statusAsync(member))
-                        .removedRevision());
-        assertEquals(
-                0, PatientClient.reached(() -> orders.statusAsync(member)).compactedRevision());
+        assertEquals(revision, client.inGroup(ORDERS).statusAsync(member).join().removedRevision());
+        assertEquals(0, orders.statusAsync(member).join().compactedRevision());
     }
 
     @Test

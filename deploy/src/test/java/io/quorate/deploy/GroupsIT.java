@@ -57,9 +57,7 @@ class GroupsIT {
                 DEADLINE,
                 "leads several groups",
                 () ->
-                        PatientClient.reached(() -> client.groups().listAsync(node.clientAddress()))
-                                        .groups()
-                                        .stream()
+                        client.groups().listAsync(node.clientAddress()).join().groups().stream()
                                         .filter(group -> group.leader().equals(node.id()))
                                         .count()
                                 >= 2);

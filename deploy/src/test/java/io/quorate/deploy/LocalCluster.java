@@ -255,8 +255,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static boolean leads(KvdProcess leader, KvClient client, String... voters) {
-        MemberStatus status =
-                PatientClient.reached(() -> client.statusAsync(leader.clientAddress()));
+        MemberStatus status = client.statusAsync(leader.clientAddress()).join();
         List<String> now = status.members().stream().map(Peer::id).toList();
         return status.phase() == Phase.SETTLED && now.equals(List.of(voters));
     }

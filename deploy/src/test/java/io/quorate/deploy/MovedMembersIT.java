@@ -93,7 +93,7 @@ class MovedMembersIT {
     }
 
     private static List<String> peers(KvClient client, String address) {
-        return PatientClient.reached(() -> client.statusAsync(address)).members().stream()
+        return client.statusAsync(address).join().members().stream()
                 .map(Peer::peerAddress)
                 .toList();
     }

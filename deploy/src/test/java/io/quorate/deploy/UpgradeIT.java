@@ -124,8 +124,7 @@ class UpgradeIT {
     }
 
     private static int version(KvClient client, KvdProcess node) {
-        return PatientClient.reached(() -> client.statusAsync(node.clientAddress()))
-                .clusterVersion();
+        return client.statusAsync(node.clientAddress()).join().clusterVersion();
     }
 
     /** What {@code kvctl digest} compares by an entry of the log. */

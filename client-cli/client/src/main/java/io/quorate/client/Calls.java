@@ -213,9 +213,10 @@ final class Calls {
         var counting = counting(method, completion);
         Function<Leg, Undertaking> maker =
                 leg -> {
+                    Endpoint only = endpoint(address);
+                    core.links(only).forCalls(System.nanoTime()).forgetFailure();
                     var machine =
-                            CallMachine.askOne(
-                                    leg.group().routing(), endpoint(address), leg.deadlineNanos());
+                            CallMachine.askOne(leg.group().routing(), only, leg.deadlineNanos());
                     return new UnaryCall<>(leg.group(), method, request, machine, reader, counting);
                 };
         RequestOptions given = options.withGroup(options.groupOrFirst());

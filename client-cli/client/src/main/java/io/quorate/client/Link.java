@@ -113,6 +113,11 @@ final class Link {
         return false;
     }
 
+    /** Lets the next call wait for a new attempt to connect, and not fail because of an old one. */
+    void forgetFailure() {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.enterIdle();
+    }
+
     /**
      * Cancels a call. If its connection is gone, cancelling does nothing, and gRPC ends the call
      * only after the responses that it still holds. So the listener may get these first.

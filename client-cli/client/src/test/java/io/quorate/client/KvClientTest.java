@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 @Timeout(60)
@@ -252,6 +253,16 @@ final class KvClientTest extends ClientCases {
         assertEquals(MemberStatus.Role.FOLLOWER, status.role());
         assertEquals("", status.leader());
         assertEquals(3, status.members().size());
+    }
+
+    @Test
+    void aMemberThatHasComeBackAnswersTheFirstQuestion() {
+        KvClient client = client();
+        FakeMember member = cluster.member(2);
+        member.kill();
+        assertThrows(CompletionException.class, client.statusAsync(member.address())::join);
+        member.start();
+        assertEquals("n2", client.statusAsync(member.address()).join().header().node());
     }
 
     @Test
