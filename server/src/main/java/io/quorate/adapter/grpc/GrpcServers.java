@@ -26,6 +26,7 @@ import io.quorate.adapter.grpc.relay.LeaderLine;
 import io.quorate.adapter.grpc.transport.Connections;
 import io.quorate.adapter.grpc.transport.Gathering;
 import io.quorate.adapter.grpc.transport.KeepAlive;
+import io.quorate.adapter.grpc.transport.ReadsAhead;
 import io.quorate.adapter.grpc.transport.ReadsInTurn;
 import io.quorate.adapter.grpc.transport.Silence;
 import io.quorate.adapter.grpc.transport.Sockets;
@@ -146,7 +147,9 @@ public final class GrpcServers {
                         .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
-                        .addService(fromPeers);
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        fromPeers, new ReadsAhead(peerConnections)));
         for (ServerServiceDefinition service : groups.services(ByGroup.Port.PEERS)) {
             ofPeers.addService(
                     ServerInterceptors.interceptForward(service, meantForHere, streams, bounding));

@@ -1,0 +1,41 @@
+package io.quorate.adapter.grpc.transport;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+
+import java.net.SocketAddress;
+import java.util.Objects;
+
+/**
+ * Lets each pass of the loop read all that another member's link has brought. Netty reads 1 MiB of
+ * a connection in a pass. While clients make the passes long, entries would then wait for seconds,
+ * and the heartbeats behind them. On the loop.
+ */
+public final class ReadsAhead implements ServerInterceptor {
+
+    /** Buffers have up to 64 KiB, so these hold the 8 MiB that a leader sends unacknowledged. */
+    static final int BUFFERS_MAX = 128;
+
+    private final Connections connections;
+
+    public ReadsAhead(Connections connections) {
+        this.connections = connections;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        SocketAddress caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        for (Channel connection : connections.open()) {
+            if (!Objects.equals(connection.remoteAddress(), caller)) continue;
+            MaxMessagesRecvByteBufAllocator reads = connection.config().getRecvByteBufAllocator();
+            reads.maxMessagesPerRead(BUFFERS_MAX);
+        }
+        return next.startCall(call, headers);
+    }
+}
