@@ -28,6 +28,7 @@ import io.quorate.adapter.grpc.transport.Gathering;
 import io.quorate.adapter.grpc.transport.KeepAlive;
 import io.quorate.adapter.grpc.transport.ReadsAhead;
 import io.quorate.adapter.grpc.transport.ReadsInTurn;
+import io.quorate.adapter.grpc.transport.RefusedUploads;
 import io.quorate.adapter.grpc.transport.Silence;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.core.command.Limits;
@@ -160,7 +161,7 @@ public final class GrpcServers {
 
     /** Adds what the connections of both ports need. */
     private ChannelPipeline equip(ChannelPipeline connection) {
-        return connection.addFirst(new Gathering(), early);
+        return connection.addFirst(new Gathering(), early, new RefusedUploads());
     }
 
     private void every(long millis, Runnable task) {
