@@ -18,12 +18,14 @@ import io.quorate.verify.session.Guarantee;
 import io.quorate.verify.session.Merge;
 import io.quorate.verify.session.SessionGuarantees;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,15 +37,19 @@ import java.util.TreeSet;
  */
 final class Recording {
 
-    /** The client that changes have for which nobody asked. */
-    private static final int NOBODY = Integer.MAX_VALUE;
+    /** A change for which nobody asked, and which no node's state holds yet. */
+    private record Unasked(int id, List<Response> responses, long revision) {}
 
     private final Scheduler scheduler;
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final Map<Long, Integer> ids = new TreeMap<>();
     private final List<Merge> merges = new ArrayList<>();
     private final Map<Long, Set<Guarantee>> promises = new TreeMap<>();
+    private final Queue<Unasked> unasked = new ArrayDeque<>();
     private final Counters counters;
+
+    /** Each such change has a client of its own, far above the callers' numbers. */
+    private int nobody = Integer.MAX_VALUE;
 
     Recording(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -68,8 +74,8 @@ final class Recording {
     }
 
     /**
-     * The end of a lease has removed keys: a change that no caller asked for, made at the moment at
-     * which any node applies it first.
+     * The end of a lease has removed keys: a change that no caller asked for. It begins when any
+     * node is to apply it, and ends when one has, which a stalled store delays.
      */
     void leaseTook(List<Bytes> keys, long revision) {
         List<Invocation> deletes = new ArrayList<>();
@@ -97,12 +103,22 @@ final class Recording {
                                 puts,
                                 Collections.nCopies(puts.size(), new Response.Stored()),
                                 revision));
+        applied(Long.MAX_VALUE);
     }
 
     private void unasked(List<Invocation> steps, List<Response> responses, long revision) {
-        long now = scheduler.nowNanos();
-        int id = recorder.invoked(now, NOBODY, new Invocation.Transaction(steps));
-        recorder.completed(now, id, new Outcome.Ok(new Response.Each(responses), revision));
+        int id =
+                recorder.invoked(scheduler.nowNanos(), nobody--, new Invocation.Transaction(steps));
+        unasked.add(new Unasked(id, responses, revision));
+    }
+
+    /** A node's state has reached a revision. */
+    void applied(long revision) {
+        while (!unasked.isEmpty() && unasked.peek().revision() <= revision) {
+            Unasked done = unasked.poll();
+            var outcome = new Outcome.Ok(new Response.Each(done.responses()), done.revision());
+            recorder.completed(scheduler.nowNanos(), done.id(), outcome);
+        }
     }
 
     /** A session is promised something. */
@@ -179,6 +195,7 @@ final class Recording {
 
     /** Demands that what was seen is linearizable, right by its revisions, and as promised. */
     void requireRight() {
+        applied(Long.MAX_VALUE);
         var history = recorder.history();
         requireRight(history);
         counters.requireRight();

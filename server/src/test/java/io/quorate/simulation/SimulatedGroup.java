@@ -70,7 +70,8 @@ final class SimulatedGroup {
                         stage.trace(),
                         counts,
                         invariants,
-                        ledger);
+                        ledger,
+                        recording);
         watchers = new Watchers(world, answers);
         tenancy = new Tenancy(counts);
     }

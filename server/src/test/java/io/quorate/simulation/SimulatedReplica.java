@@ -150,8 +150,12 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         if (losesChanges) arrivals.removeIf(arrival -> arrival instanceof Arrival.Change);
         replica.turn(now, arrivals);
         ReplicaStatus status = replica.status();
-        if (isWitness) world.invariants().turned(host.index(), status);
-        else process.entrance().requireHarmless(status);
+        if (isWitness) {
+            world.recording().applied(status.revision());
+            world.invariants().turned(host.index(), status);
+        } else {
+            process.entrance().requireHarmless(status);
+        }
         world.event("turn", host.index(), Trace.fingerprint(status), status);
     }
 

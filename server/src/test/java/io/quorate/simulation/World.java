@@ -15,7 +15,8 @@ record World(
         Trace trace,
         Counts counts,
         Invariants invariants,
-        Ledger ledger) {
+        Ledger ledger,
+        Recording recording) {
 
     long nowNanos() {
         return scheduler.nowNanos();
