@@ -87,7 +87,7 @@ public final class Replica implements Resident {
         this.raising = new Raising(bearings, state);
         this.clocking = new Clocking(bearings, state);
         this.serving = new Serving(bearings, state);
-        this.solitude = new Solitude(bearings, state);
+        this.solitude = new Solitude(bearings);
         this.writes = new Proposing(clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
@@ -183,8 +183,9 @@ public final class Replica implements Resident {
         connect();
         apply();
         solitude.turnEnds();
-        boolean goesFirst = fitness.isStalled() && solitude.hasAllThatWasShown();
-        reads.applied(goesFirst ? bearings.commitIndex() : state.applied().index());
+        long applied = state.applied().index();
+        boolean readsGoFirst = fitness.isStalled() && solitude.hasAllThatWasShown(applied);
+        reads.applied(readsGoFirst ? Long.MAX_VALUE : applied);
         clocking.look(nowNanos);
         digests.turnEnds(nowNanos);
         ports.watches().turnEnds(bearings.round());

@@ -2,7 +2,6 @@ package io.quorate.replica;
 
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Members;
-import io.quorate.core.state.KeyValueMachine;
 
 /**
  * Lets the only member of a group serve linearizable reads while its store takes no entries. Nobody
@@ -12,30 +11,28 @@ import io.quorate.core.state.KeyValueMachine;
 final class Solitude {
 
     private final Bearings bearings;
-    private final KeyValueMachine state;
-    private final Members first;
 
-    /** The last entry that another member, or this one before its restart, may have applied. */
-    private long mayBeShownIndex;
+    /** The last entry that this member may have applied before its restart. */
+    private long mayBeShownIndex = Long.MAX_VALUE;
 
-    Solitude(Bearings bearings, KeyValueMachine state) {
+    Solitude(Bearings bearings) {
         this.bearings = bearings;
-        this.state = state;
-        this.first = bearings.members();
-        this.mayBeShownIndex = bearings.lastIndex();
     }
 
+    /** Under Paxos a member knows how far its log reaches only when it leads. */
     void turnEnds() {
-        if (!isAlone()) mayBeShownIndex = bearings.lastIndex();
+        if (mayBeShownIndex == Long.MAX_VALUE && bearings.leads()) {
+            mayBeShownIndex = bearings.lastIndex();
+        }
     }
 
-    /** Whether the state holds everything that any caller may have seen. */
-    boolean hasAllThatWasShown() {
-        return isAlone() && state.applied().index() >= mayBeShownIndex;
-    }
-
-    private boolean isAlone() {
+    /**
+     * Whether a state holds everything that any caller may have seen. That is never sure once a
+     * member was removed, because it gets entries for a while, and may show them.
+     */
+    boolean hasAllThatWasShown(long appliedIndex) {
         Members members = bearings.members();
-        return members.members().size() == 1 && state.members().orElse(first).equals(members);
+        boolean wasAlwaysAlone = members.members().size() == 1 && members.removed().isEmpty();
+        return wasAlwaysAlone && appliedIndex >= mayBeShownIndex;
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
@@ -37,46 +36,6 @@ final class RaftReplicaTest extends ReplicaContract {
                 () ->
                         cluster.members().stream()
                                 .allMatch(member -> member.journalFirstIndex() > 1));
-    }
-
-    @Test
-    void theOnlyMemberServesReadsWhileItsStoreTakesNothing() {
-        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
-        ReadRecord read = readBehindAStalledWrite(cluster);
-        assertEquals(Optional.of("old"), read.value());
-    }
-
-    /** A follower has applied the write, and may have shown it. */
-    @Test
-    void aLeaderOfOthersDoesNot() {
-        assertFalse(readBehindAStalledWrite(cluster(Limits.defaults())).isAnswered());
-    }
-
-    @Test
-    void norDoesTheOnlyMemberBeforeItHasReplayedWhatItAcknowledged() {
-        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
-        ReplicaMember only = cluster.leader();
-        cluster.putSurely("k", "old");
-        only.flushStore();
-        cluster.putSurely("k", "new");
-        only.crash();
-        only.start();
-        only.stallStore(true);
-        ReadRecord read = read(cluster.leader(), Arrival.Level.LINEARIZABLE);
-        cluster.run(100);
-        assertFalse(read.isAnswered());
-    }
-
-    private static ReadRecord readBehindAStalledWrite(ReplicaCluster cluster) {
-        ReplicaMember leader = cluster.leader();
-        cluster.putSurely("k", "old");
-        cluster.run(100);
-        leader.stallStore(true);
-        cluster.put(leader, "k", "new");
-        cluster.run(100);
-        ReadRecord read = read(leader, Arrival.Level.LINEARIZABLE);
-        cluster.run(100);
-        return read;
     }
 
     @Test

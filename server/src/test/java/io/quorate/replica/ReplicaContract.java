@@ -172,6 +172,46 @@ abstract class ReplicaContract {
     }
 
     @Test
+    void theOnlyMemberServesReadsWhileItsStoreTakesNothing() {
+        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
+        ReadRecord read = readBehindAStalledWrite(cluster);
+        assertEquals(Optional.of("old"), read.value());
+    }
+
+    /** A follower has applied the write, and may have shown it. */
+    @Test
+    void aLeaderOfOthersServesNoReadBeforeItsStoreHasAllThatIsCommitted() {
+        assertFalse(readBehindAStalledWrite(cluster()).isAnswered());
+    }
+
+    @Test
+    void theOnlyMemberServesNoReadBeforeItHasReplayedWhatItAcknowledged() {
+        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
+        ReplicaMember only = cluster.leader();
+        cluster.putSurely("k", "old");
+        only.flushStore();
+        cluster.putSurely("k", "new");
+        only.crash();
+        only.start();
+        only.stallStore(true);
+        ReadRecord read = read(cluster.leader(), Arrival.Level.LINEARIZABLE);
+        cluster.run(100);
+        assertFalse(read.isAnswered());
+    }
+
+    private static ReadRecord readBehindAStalledWrite(ReplicaCluster cluster) {
+        ReplicaMember leader = cluster.leader();
+        cluster.putSurely("k", "old");
+        cluster.run(100);
+        leader.stallStore(true);
+        cluster.put(leader, "k", "new");
+        cluster.run(100);
+        ReadRecord read = read(leader, Arrival.Level.LINEARIZABLE);
+        cluster.run(100);
+        return read;
+    }
+
+    @Test
     void aJournalWithoutRoomRefusesWritesAndServesReads() {
         ReplicaCluster cluster = cluster();
         cluster.putSurely("k", "v");
@@ -252,7 +292,7 @@ abstract class ReplicaContract {
         }
     }
 
-    static ReadRecord read(ReplicaMember member, Arrival.Level level) {
+    private static ReadRecord read(ReplicaMember member, Arrival.Level level) {
         var read = new ReadRecord("k");
         member.post(new Arrival.Read(level, read));
         return read;
