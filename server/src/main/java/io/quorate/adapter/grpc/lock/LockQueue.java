@@ -106,7 +106,8 @@ record LockQueue(int keyspace, Bytes name) {
             if (!isDigit) return OptionalLong.empty();
             lease = lease << 4 | Character.digit(digit, 16);
         }
-        return OptionalLong.of(lease);
+        // A key without a lease has the lease 0.
+        return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 
     private boolean isPlace(KeyVersion live) {

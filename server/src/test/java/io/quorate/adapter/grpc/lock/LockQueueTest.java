@@ -106,6 +106,7 @@ class LockQueueTest {
     void anOrdinaryKeyThatLooksLikeAPlaceIsNone() {
         var order = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("jobs/17"), Bytes.utf8("mine"));
         apply(order);
+        apply(new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("jobs/0"), Bytes.utf8("mine")));
         long created = enter(QUEUE, 2, ANY);
         assertEquals(new LockQueue.Rank.First(), rank(2, created));
 
