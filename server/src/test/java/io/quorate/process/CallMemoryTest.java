@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,7 +43,6 @@ import java.util.List;
 @Timeout(300)
 class CallMemoryTest {
 
-    private static final String REFUSED = "quorate_server_requests_refused_total";
     private static final int KEYS = 8;
     private static final int CONNECTIONS = 10;
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);
@@ -148,24 +149,27 @@ class CallMemoryTest {
     }
 
     /** Each stream waits for room for its first answers, and has a window of requests behind. */
-    @Test
-    void streamsThatSendAheadWithoutReadingDoNotUseUpTheMemory() {
+    @ParameterizedTest
+    @ValueSource(ints = {100 << 10, 1 << 20})
+    void streamsThatSendAheadWithoutReadingDoNotUseUpTheMemory(int valueBytes) {
         var get = PipelineOperation.newBuilder().setGet((GetRequest) get(0));
         var put =
                 PipelineOperation.newBuilder()
                         .setPut(
                                 PutRequest.newBuilder()
                                         .setKey(ByteString.copyFromUtf8("ahead"))
-                                        .setValue(LARGE.substring(0, 100 << 10)));
+                                        .setValue(LARGE.substring(0, valueBytes)));
         List<Message> requests =
                 new ArrayList<>(
                         nCopies(20, PipelineRequest.newBuilder().addOperations(get).build()));
-        requests.addAll(nCopies(5, PipelineRequest.newBuilder().addOperations(put).build()));
+        requests.addAll(
+                nCopies(
+                        valueBytes < LARGE.size() ? 5 : 1,
+                        PipelineRequest.newBuilder().addOperations(put).build()));
         int logged = server.log().length();
-        double refused = server.metric(REFUSED);
         try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
             senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
-            server.await("refused", () -> server.metric(REFUSED) > refused);
+            server.await("ended", () -> senders.ended() > 0);
             assertServes();
         }
         assertFalse(server.log().substring(logged).contains("OutOfMemoryError"), server::log);

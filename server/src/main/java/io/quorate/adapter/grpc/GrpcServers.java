@@ -119,7 +119,8 @@ public final class GrpcServers {
         line = new LeaderLine(loop, memory.buffers());
         fromPeers = new PeerService(links, mailboxes);
         var bounding = new Bounding(memory, new Failures(links.directory()));
-        var streams = new RequestStreams();
+        List<Connections> ports = List.of(clientConnections, peerConnections);
+        var streams = new RequestStreams(ports);
         var meantForHere = new MeantForHere(links.self().clusterId());
         clients =
                 builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
@@ -136,7 +137,6 @@ public final class GrpcServers {
                         .build();
         tracing.serve(clients.getServices());
         memory.answers().tickBy(this::runSoon);
-        List<Connections> ports = List.of(clientConnections, peerConnections);
         early = new EarlyRequests(ports, streams, memory.answers(), loop);
         every(UnreadAnswers.LOOK_MILLIS, early::look);
         for (Connections connections : ports) {

@@ -5,6 +5,8 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.Writes;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.memory.Bounding;
+import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
@@ -84,16 +86,26 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         private Optional<Command> waiting = Optional.empty();
         private boolean isUnderWay;
         private boolean isLast;
+        private boolean isRefused;
         private boolean isEnded;
 
         KeepAlives(ServerCallStreamObserver<LeaseResponse> call) {
             this.call = call;
             call.setOnCancelHandler(() -> isEnded = true);
             call.setOnReadyHandler(this::serve);
+            Metered.ofCall().whenTooMuch(this::refuse);
+        }
+
+        /** Ends the stream, but only after the answer to a renewal that may be done. */
+        private void refuse() {
+            isRefused = true;
+            if (waiting.isPresent() || !isUnderWay) end();
+            waiting = Optional.empty();
         }
 
         @Override
         public void onNext(KeepLeaseRequest request) {
+            if (isRefused) return;
             isUnderWay = true;
             waiting = Optional.of(new Command.KeepLease(request.getLease()));
             serve();
@@ -123,7 +135,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
                 @Override
                 public void onCompleted() {
                     isUnderWay = false;
-                    if (isLast) end();
+                    if (isLast || isRefused) end();
                     else if (!isEnded) call.request(1);
                 }
             };
@@ -141,8 +153,10 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         }
 
         private void end() {
-            if (!isEnded) call.onCompleted();
+            if (isEnded) return;
             isEnded = true;
+            if (isRefused) call.onError(failures.of(Bounding.TOO_MANY_REQUESTS));
+            else call.onCompleted();
         }
     }
 

@@ -4,13 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.ServedState;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.adapter.grpc.transport.FakeCall;
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeaseResponse;
+import io.quorate.v1.RevokeLeaseRequest;
+import io.quorate.v1.RevokeLeaseResponse;
 
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +99,33 @@ final class LeasesServiceTest {
         served.settle();
         assertEquals(Status.Code.NOT_FOUND, call.failure.orElseThrow().getCode());
         assertEquals(1, call.requested);
+    }
+
+    @Test
+    void aStreamThatTakesTooMuchMemoryIsRefusedAfterTheAnswerThatItIsOwed() {
+        var memory = CallMemory.of(0, 0);
+        var metered =
+                Metered.factory(memory, Runnable::run).newServerStreamTracer("", new Metadata());
+        var refused = new FakeCall<LeaseResponse>();
+        var request = KeepLeaseRequest.newBuilder().setLease(1).build();
+        metered.filterContext(Context.ROOT).run(() -> service.keepAlive(refused).onNext(request));
+        metered.inboundWireSize(1 << 20);
+        served.settle();
+        assertEquals(1, refused.answers.size());
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, refused.failure.orElseThrow().getCode());
+    }
+
+    @Test
+    void aRevocationNamesTheRevisionThatItMade() {
+        var put =
+                new Command.Put(
+                        Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.EMPTY, 1, Previous.LEFT_OUT);
+        long before = ((Outcome.Put) served.apply(put)).revision();
+        served.turns.changesBehind = 100;
+        var revoked = new FakeCall<RevokeLeaseResponse>();
+        service.revoke(RevokeLeaseRequest.newBuilder().setLease(1).build(), revoked);
+        served.settle();
+        assertEquals(before + 1, revoked.answers.getFirst().getHeader().getRevision());
     }
 
     @Test

@@ -22,6 +22,9 @@ public final class AnswerRoom {
     private static final long LOOK_NANOS_MIN = 500_000;
 
     /** Answers, and the requests that services have asked for, take this multiple of the room. */
+    private static final double CROWDED = 1.25;
+
+    /** Beyond this multiple, the memory outside the heap may soon run out. */
     private static final double OVERRUN = 1.5;
 
     private final long bytesMax;
@@ -67,7 +70,12 @@ public final class AnswerRoom {
         return gathered.get() + inBuffers.getAsLong();
     }
 
-    /** Whether the buffers hold far more than answers may take, because requests share them. */
+    /** Whether the buffers hold more than answers may take, because requests share them. */
+    boolean isCrowded() {
+        return inBuffers.getAsLong() > CROWDED * bytesMax;
+    }
+
+    /** Whether they hold far more. */
     boolean isOverrun() {
         return inBuffers.getAsLong() > OVERRUN * bytesMax;
     }

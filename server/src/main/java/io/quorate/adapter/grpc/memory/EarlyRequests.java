@@ -48,27 +48,31 @@ public final class EarlyRequests extends ChannelInboundHandlerAdapter {
 
     /** Streams share their buffers, so ending only some of them might free nothing. */
     public void look() {
-        if (!room.isOverrun()) return;
+        if (!room.isCrowded()) return;
         List<OpenStream> ahead =
                 ports.stream()
                         .flatMap(port -> OpenStream.allOf(port).stream())
-                        .filter(open -> open.earlyBytes() > 0)
+                        .filter(open -> unwantedBytes(open) > 0)
                         .toList();
         if (areHarmless(ahead)) return;
-        streams.refuseThoseHeldBack();
+        ahead.forEach(streams::refuseRest);
         // Refusals leave in tasks that wait already, and that frees their calls' buffers.
-        loop.execute(() -> resetUnlessHarmless(ahead));
+        loop.execute(() -> resetIfOverrun(ahead));
     }
 
-    /** What is left belongs to clients that do not even read their refusals. */
-    private static void resetUnlessHarmless(List<OpenStream> ahead) {
-        if (areHarmless(ahead)) return;
+    /** What is left belongs to clients that read neither their answers nor their refusals. */
+    private void resetIfOverrun(List<OpenStream> ahead) {
+        if (!room.isOverrun() || areHarmless(ahead)) return;
         for (OpenStream open : ahead) {
-            if (open.earlyBytes() > 0) open.end();
+            if (unwantedBytes(open) > 0) open.end();
         }
     }
 
-    private static boolean areHarmless(List<OpenStream> ahead) {
-        return ahead.stream().mapToLong(OpenStream::earlyBytes).sum() <= HARMLESS_BYTES;
+    private boolean areHarmless(List<OpenStream> ahead) {
+        return ahead.stream().mapToLong(this::unwantedBytes).sum() <= HARMLESS_BYTES;
+    }
+
+    private long unwantedBytes(OpenStream open) {
+        return open.isClosed() ? 0 : open.earlyBytes() + streams.refusedBytes(open);
     }
 }

@@ -78,6 +78,11 @@ public final class Metered extends ServerStreamTracer {
         whenTooMuch.run();
     }
 
+    /** The bytes that count now. */
+    long held() {
+        return held.get();
+    }
+
     /** Whether there was no room for the last bytes. */
     boolean isTooMuch() {
         return isTooMuch;

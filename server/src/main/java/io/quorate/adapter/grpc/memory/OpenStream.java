@@ -31,6 +31,18 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
         return all;
     }
 
+    /** The stream that a connection's client has opened last. */
+    static OpenStream newestOf(Channel connection) {
+        var http = connection.pipeline().get(Http2ConnectionHandler.class);
+        Http2Stream newest =
+                http.connection().stream(http.connection().remote().lastStreamCreated());
+        return new OpenStream(connection.pipeline().context(http), http, newest);
+    }
+
+    boolean isClosed() {
+        return stream.state() == Http2Stream.State.CLOSED;
+    }
+
     /** Whether answers wait until the client accepts them. */
     boolean hasAnswers() {
         return http.connection().remote().flowController().hasFlowControlled(stream);

@@ -1,15 +1,17 @@
 package io.quorate.adapter.grpc.memory;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.quorate.adapter.grpc.transport.Connections;
 
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The open streams of requests. What a client sends while the service asks for nothing stays in
@@ -17,70 +19,67 @@ import java.util.Set;
  */
 public final class RequestStreams implements ServerInterceptor {
 
-    private final Set<Stream<?, ?>> open = new LinkedHashSet<>();
+    private final List<Connections> ports;
+    private final Map<OpenStream, Requests<?>> open = new HashMap<>();
 
+    public RequestStreams(List<Connections> ports) {
+        this.ports = List.copyOf(ports);
+    }
+
+    /** gRPC calls this while it reads the call's headers, so its stream is the newest. */
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return next.startCall(call, headers);
         }
-        var stream = new Stream<>(call, Metered.ofCall());
-        var requests = new Requests<>(next.startCall(stream, headers), stream);
-        open.add(stream);
+        Optional<Channel> connection =
+                ports.stream().flatMap(port -> port.of(call).stream()).findAny();
+        if (connection.isEmpty()) return next.startCall(call, headers);
+        OpenStream stream = OpenStream.newestOf(connection.get());
+        var requests = new Requests<>(next.startCall(call, headers), call, stream);
+        open.put(stream, requests);
         return requests;
     }
 
     /**
-     * Refuses the rest of each stream whose service asks for nothing, and drops what was sent
-     * ahead. The service first answers what it has begun, so the client learns every outcome.
+     * Refuses the rest of a stream, and drops what was sent ahead. The service first answers what
+     * it has begun, so the client learns every outcome. Other calls are left alone.
      */
-    void refuseThoseHeldBack() {
-        for (Stream<?, ?> stream : List.copyOf(open)) {
-            if (stream.asked == 0) stream.refuseRest();
-        }
+    void refuseRest(OpenStream stream) {
+        Requests<?> requests = open.get(stream);
+        if (requests != null) requests.refuseRest();
     }
 
-    private static final class Stream<Q, A> extends SimpleForwardingServerCall<Q, A> {
-
-        private final Metered metered;
-
-        /** How many more requests gRPC may deliver. */
-        private long asked;
-
-        private boolean isRefused;
-
-        Stream(ServerCall<Q, A> call, Metered metered) {
-            super(call);
-            this.metered = metered;
-        }
-
-        @Override
-        public void request(int requests) {
-            asked += requests;
-            super.request(requests);
-        }
-
-        void refuseRest() {
-            isRefused = true;
-            metered.refuseNow();
-            request(Integer.MAX_VALUE);
-        }
+    /** What has come of a refused stream's next request. gRPC keeps it until it is complete. */
+    long refusedBytes(OpenStream stream) {
+        Requests<?> requests = open.get(stream);
+        return requests != null && requests.metered.isTooMuch() ? requests.metered.held() : 0;
     }
 
     private final class Requests<Q> extends SimpleForwardingServerCallListener<Q> {
 
-        private final Stream<Q, ?> stream;
+        private final ServerCall<Q, ?> call;
+        private final OpenStream stream;
+        private final Metered metered = Metered.ofCall();
+        private boolean isRefused;
 
-        Requests(ServerCall.Listener<Q> listener, Stream<Q, ?> stream) {
+        Requests(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, OpenStream stream) {
             super(listener);
+            this.call = call;
             this.stream = stream;
+        }
+
+        void refuseRest() {
+            if (isRefused) return;
+            isRefused = true;
+            metered.refuseNow();
+            call.request(Integer.MAX_VALUE);
         }
 
         @Override
         public void onMessage(Q request) {
-            stream.asked--;
-            if (stream.isRefused) stream.metered.release();
+            if (isRefused) metered.release();
             else super.onMessage(request);
         }
 

@@ -1,12 +1,17 @@
 package io.quorate.adapter.grpc.transport;
 
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 
+import java.net.SocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -44,6 +49,16 @@ public final class Connections extends ChannelInboundHandlerAdapter {
     /** The open connections. */
     public List<Channel> open() {
         return List.copyOf(open);
+    }
+
+    /** The connection on which a call has come, if it is one of these. */
+    public Optional<Channel> of(ServerCall<?, ?> call) {
+        SocketAddress here = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        SocketAddress caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return open.stream()
+                .filter(connection -> Objects.equals(connection.remoteAddress(), caller))
+                .filter(connection -> Objects.equals(connection.localAddress(), here))
+                .findAny();
     }
 
     @Override

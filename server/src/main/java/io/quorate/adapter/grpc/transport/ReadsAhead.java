@@ -1,15 +1,11 @@
 package io.quorate.adapter.grpc.transport;
 
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.netty.channel.Channel;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
-
-import java.net.SocketAddress;
-import java.util.Objects;
 
 /**
  * Lets each pass of the loop read all that another member's link has brought. Netty reads 1 MiB of
@@ -30,12 +26,12 @@ public final class ReadsAhead implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        SocketAddress caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        for (Channel connection : connections.open()) {
-            if (!Objects.equals(connection.remoteAddress(), caller)) continue;
-            MaxMessagesRecvByteBufAllocator reads = connection.config().getRecvByteBufAllocator();
-            reads.maxMessagesPerRead(BUFFERS_MAX);
-        }
+        connections.of(call).ifPresent(ReadsAhead::readFurther);
         return next.startCall(call, headers);
+    }
+
+    private static void readFurther(Channel connection) {
+        MaxMessagesRecvByteBufAllocator reads = connection.config().getRecvByteBufAllocator();
+        reads.maxMessagesPerRead(BUFFERS_MAX);
     }
 }

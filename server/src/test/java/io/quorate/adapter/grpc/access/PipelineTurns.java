@@ -24,6 +24,10 @@ public final class PipelineTurns implements Arrivals {
     public int roomFor = Integer.MAX_VALUE;
     public boolean refusesNext;
     public boolean confirmsReads = true;
+
+    /** How many changes follow each write in its batch, as far as its answer can tell. */
+    public int changesBehind;
+
     private KeyValueMachine state;
     private Optional<WatchHub> watches = Optional.empty();
 
@@ -96,6 +100,6 @@ public final class PipelineTurns implements Arrivals {
     }
 
     private Standing standing() {
-        return new Standing(3, new Floor(0, state.revision()));
+        return new Standing(3, new Floor(0, state.revision() + changesBehind));
     }
 }

@@ -49,7 +49,7 @@ final class EarlyRequestsTest {
     private final Connections connections = new Connections(1, _ -> {});
     private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
     private final Failures failures = new Failures(new PeerDirectory());
-    private final RequestStreams streams = new RequestStreams();
+    private final RequestStreams streams = new RequestStreams(List.of(connections));
     private final AnswerRoom full = new AnswerRoom(0, () -> 1, System::nanoTime);
     private final EarlyRequests early =
             new EarlyRequests(List.of(connections), streams, full, loop.loop);
