@@ -65,6 +65,11 @@ final class Core {
 
         /** All addresses of a name, the best first. */
         List<InetAddress> find(String host) throws UnknownHostException;
+
+        /** The same after those have failed, so that no cache should answer. */
+        default List<InetAddress> findAnew(String host) throws UnknownHostException {
+            return find(host);
+        }
     }
 
     /**
@@ -227,7 +232,7 @@ final class Core {
                         endpoint,
                         loop,
                         transport,
-                        this::addresses,
+                        name -> addresses(name, endpoint),
                         interceptors,
                         windowBytes,
                         nowNanos);
@@ -239,8 +244,12 @@ final class Core {
      * Looks a name up outside the event loop. If the name has several addresses, each is an
      * endpoint.
      */
-    private List<InetAddress> addresses(Address name) throws UnknownHostException {
-        List<InetAddress> found = hostNames.find(name.host());
+    private List<InetAddress> addresses(Address name, Endpoint endpoint)
+            throws UnknownHostException {
+        List<InetAddress> found =
+                outOfReach.contains(endpoint.address())
+                        ? hostNames.findAnew(name.host())
+                        : hostNames.find(name.host());
         List<String> members =
                 found.stream()
                         .filter(each -> each.getClass() == found.get(0).getClass())

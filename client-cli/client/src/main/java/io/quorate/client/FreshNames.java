@@ -2,14 +2,16 @@ package io.quorate.client;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Looks names up so that a member that has moved is found within a second. The JVM keeps the answer
- * for a name for 30 seconds, and a library must not change that for its whole process. But the JVM
- * tells upper from lower case, and DNS does not (RFC 4343). So each second has its own spelling.
- * Safe to share between threads.
+ * Looks names up so that a member that has moved is found soon. The JVM keeps the answer for a name
+ * for 30 seconds, and a library must not change that for its whole process. But the JVM tells upper
+ * from lower case, and DNS does not (RFC 4343). So each second has its own spelling. Safe to share
+ * between threads.
  */
 final class FreshNames implements Core.HostNames {
 
@@ -31,12 +33,24 @@ final class FreshNames implements Core.HostNames {
 
     @Override
     public List<InetAddress> find(String host) throws UnknownHostException {
+        return List.of(InetAddress.getAllByName(host));
+    }
+
+    /** The name as it was given counts too, because some files of hosts mind the case. */
+    @Override
+    public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = (clock.getAsLong() - begunNanos) / SECOND_NANOS;
+        Set<InetAddress> found = new LinkedHashSet<>(known(spelled(host, second)));
+        found.addAll(known(host));
+        if (found.isEmpty()) throw new UnknownHostException(host);
+        return List.copyOf(found);
+    }
+
+    private List<InetAddress> known(String host) {
         try {
-            return List.of(InetAddress.getAllByName(spelled(host, second)));
+            return find(host);
         } catch (UnknownHostException unknown) {
-            // A program may have a resolver of its own that minds the case.
-            return List.of(InetAddress.getAllByName(host));
+            return List.of();
         }
     }
 

@@ -41,6 +41,9 @@ final class Link {
     /** The least time between two attempts to connect to an endpoint that refuses. */
     private static final long RECONNECT_PACE_NANOS = 10_000_000L;
 
+    /** Netty would wait 30 s for an address that is gone, before its name is looked up again. */
+    private static final int CONNECT_MILLIS_MAX = 2_000;
+
     /** After how much silence a connection with calls on it is probed. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
@@ -74,6 +77,7 @@ final class Link {
                         .eventLoopGroup(loop)
                         .channelType(transport.channelType())
                         .withOption(ChannelOption.TCP_NODELAY, true)
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                         .flowControlWindow(windowBytes)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .idleTimeout(Routing.UNUSED_NANOS_MAX, TimeUnit.NANOSECONDS)

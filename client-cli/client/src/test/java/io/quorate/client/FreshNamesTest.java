@@ -28,14 +28,19 @@ final class FreshNamesTest {
             Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
             var nanos = new AtomicLong();
             var names = new FreshNames(nanos::get);
+            Files.writeString(hosts, "127.0.0.2 " + NAME + "\n");
+            print(names.find(NAME));
+            nanos.addAndGet(1_000_000_000);
             // Unlike DNS, the JDK's own file of hosts minds the case.
-            String spellings = String.join(" ", spellings(NAME));
-            for (String address : List.of("127.0.0.2", "127.0.0.3")) {
-                Files.writeString(hosts, address + " " + spellings + "\n");
-                System.out.print(names.find(NAME).getFirst().getHostAddress() + " ");
-                nanos.addAndGet(1_000_000_000);
-            }
-            System.out.print(InetAddress.getByName(NAME).getHostAddress());
+            print(names.findAnew(NAME));
+            Files.writeString(hosts, "127.0.0.3 " + String.join(" ", spellings(NAME)) + "\n");
+            nanos.addAndGet(1_000_000_000);
+            print(names.find(NAME));
+            print(names.findAnew(NAME));
+        }
+
+        private static void print(List<InetAddress> found) {
+            System.out.print(found.stream().map(address -> address.getAddress()[3]).toList());
         }
     }
 
@@ -54,7 +59,7 @@ final class FreshNamesTest {
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
-        assertEquals("127.0.0.2 127.0.0.3 127.0.0.2", output);
+        assertEquals("[2][2][2][3, 2]", output);
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,6 +63,32 @@ final class NamesTest extends ClientCases {
         KvClient client =
                 client(port(member), name -> List.of(asked.incrementAndGet() < 3 ? old : moved));
         assertEquals("n1", client.put(KEY, VALUE).header().node());
+    }
+
+    /** As a pod that is gone. Linux ignores connections to a listener whose queue is full. */
+    @Test
+    void aNameIsLookedUpAnewWhenItsAddressAnswersNoConnection() throws IOException {
+        FakeMember member = cluster.member(1);
+        InetAddress old = local(4);
+        InetAddress moved = local(1);
+        var names =
+                new Core.HostNames() {
+                    @Override
+                    public List<InetAddress> find(String host) {
+                        return List.of(old);
+                    }
+
+                    @Override
+                    public List<InetAddress> findAnew(String host) {
+                        return List.of(moved, old);
+                    }
+                };
+        int port = Integer.parseInt(port(member));
+        try (var _ = new ServerSocket(port, 1, old);
+                var _ = new Socket(old, port);
+                var _ = new Socket(old, port)) {
+            assertEquals("n1", client(port(member), names).put(KEY, VALUE).header().node());
+        }
     }
 
     @Test
