@@ -23,6 +23,8 @@ final class ClosedClientsIT {
 
     private static final int CLIENTS = 100;
 
+    private static final int OF_THE_JVM = 5;
+
     /** The pools take and return memory by such pieces. */
     private static final long PIECE_BYTES = 4 << 20;
 
@@ -40,10 +42,10 @@ final class ClosedClientsIT {
                     PlatformDependent.usedDirectMemory());
         }
 
-        /** Whether there is less than one more of anything for each client. */
+        /** Whether there is no more than the JVM's own threads and files explain. */
         boolean isLike(Held earlier) {
-            return threads - earlier.threads < CLIENTS
-                    && descriptors - earlier.descriptors < CLIENTS
+            return threads - earlier.threads <= OF_THE_JVM
+                    && descriptors - earlier.descriptors <= OF_THE_JVM
                     && directBytes - earlier.directBytes < PIECE_BYTES;
         }
     }

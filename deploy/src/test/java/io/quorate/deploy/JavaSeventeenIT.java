@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * A service on Java 17 runs the examples of docs/client.md, and some of docs/client-reference.md,
  * against a cluster. Where no Java 17 is installed, the program is compiled for it all the same and
- * runs on the Java of the build.
+ * runs on the Java of the build. {@code -Dquorate.client.jdk=DIRECTORY} names another Java.
  */
 @Timeout(240)
 final class JavaSeventeenIT {
@@ -113,7 +113,7 @@ final class JavaSeventeenIT {
                 source.toString());
         try (var cluster = LocalCluster.started("java-17-cluster", 1)) {
             List<String> run = new ArrayList<>();
-            run.add(seventeen().orElse(jdk).resolve("bin/java").toString());
+            run.add(clientsJdk().orElse(jdk).resolve("bin/java").toString());
             run.add("-Dslf4j.internal.verbosity=ERROR"); // no log is set up, and it would say so
             run.addAll(List.of("-cp", directory + File.pathSeparator + libraries, "Guide"));
             run.addAll(Arrays.asList(cluster.endpoints().split(",")));
@@ -151,7 +151,9 @@ final class JavaSeventeenIT {
         }
     }
 
-    private static Optional<Path> seventeen() throws IOException {
+    private static Optional<Path> clientsJdk() throws IOException {
+        String named = System.getProperty("quorate.client.jdk");
+        if (named != null) return Optional.of(Path.of(named));
         if (!Files.isDirectory(INSTALLED)) return Optional.empty();
         try (Stream<Path> homes = Files.list(INSTALLED)) {
             return homes.filter(home -> home.getFileName().toString().contains("17"))

@@ -31,7 +31,15 @@ public final class KvdProcess implements AutoCloseable {
     private static final Duration REST_DEADLINE = Duration.ofMinutes(2);
 
     private static final List<String> TAKEN_BY_CLIENTS =
-            List.of("calls", "request_bytes", "answer_bytes", "views", "watches");
+            List.of(
+                    "calls",
+                    "request_bytes",
+                    "answer_bytes",
+                    "views",
+                    "watches",
+                    "watches_behind",
+                    "reads_pending",
+                    "session_reads_waiting");
 
     private final String id;
     private final Path dataDir;

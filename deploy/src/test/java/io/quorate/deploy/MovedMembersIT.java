@@ -30,6 +30,7 @@ class MovedMembersIT {
                 var writer = new RecordingWriter(cluster.endpoints())) {
             List<KvdProcess> first = cluster.nodes();
             writer.awaitAcknowledged(WRITES);
+            updateAnAddressInTheLog(cluster);
             String one = command("### Move one member after the other");
             for (int i = 0; i < first.size(); i++) {
                 assertEquals(STOPPED_WELL, first.get(i).terminate());
@@ -49,6 +50,21 @@ class MovedMembersIT {
             for (KvdProcess node : cluster.nodes()) {
                 Holdings.awaitRevision(node, writer.highestRevision());
                 Holdings.assertHolds(writer, node, Consistency.EVENTUAL);
+            }
+        }
+    }
+
+    /** Gives the same listener another name, and then its own again. */
+    private static void updateAnAddressInTheLog(LocalCluster cluster) {
+        KvdProcess node = cluster.nodes().getFirst();
+        String named = node.peerAddress().replace("127.0.0.1", "localhost");
+        try (KvClient client = PatientClient.of(cluster.endpoints())) {
+            for (String address : List.of(named, node.peerAddress())) {
+                cluster.changeMembers("member", "update", node.id() + "=" + address);
+                node.await(
+                        RECORD_DEADLINE,
+                        "is recorded at " + address,
+                        () -> peers(client, node.clientAddress()).getFirst().equals(address));
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.quorate.deploy;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorate.client.Consistency;
 
 import org.junit.jupiter.api.Test;
@@ -43,11 +45,22 @@ class SlowFollowerIT {
             writer.awaitAcknowledged(200);
             Duration before = writer.p99SinceAsked();
 
+            // A stop in the middle of the transfer is a stop like any other.
+            cluster.start(late);
+            late.await(
+                    INSTALL_DEADLINE,
+                    "receives a snapshot",
+                    () -> late.log().contains("snapshot comes from"));
+            assertEquals(0, leader.terminate(), leader::log);
+            assertEquals(0, late.terminate(), late::log);
+            cluster.start(leader);
+            writer.awaitAcknowledged(200);
+            writer.p99SinceAsked();
             cluster.start(late);
             late.await(
                     INSTALL_DEADLINE,
                     "has installed a snapshot",
-                    () -> late.metric("quorate_snapshot_install_duration_seconds_count") >= 1);
+                    () -> late.log().contains("snapshot installed from"));
             Duration during = writer.p99SinceAsked();
             System.out.printf(
                     "p99 of a write: %d ms before, %d ms while a snapshot was sent and installed%n",

@@ -36,11 +36,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Phaser;
 
 /** Transactions against a real node: by the library, by kvctl, and wrong ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 class TransactionsIT {
+
+    private static final int WORKERS = 8;
 
     private LocalCluster cluster;
     private KvClient client;
@@ -61,19 +65,27 @@ class TransactionsIT {
     @Test
     void concurrentIncrementsAllCount() {
         Bytes counter = Bytes.utf8("counter");
-        List<CompletableFuture<Void>> workers = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
-            workers.add(CompletableFuture.runAsync(() -> increment(counter, 25)));
+        var haveRead = new Phaser(WORKERS);
+        Executor ownThread = task -> new Thread(task).start();
+        List<CompletableFuture<Integer>> workers = new ArrayList<>();
+        for (int i = 0; i < WORKERS; i++) {
+            workers.add(
+                    CompletableFuture.supplyAsync(
+                            () -> increment(counter, 25, haveRead), ownThread));
         }
-        workers.forEach(CompletableFuture::join);
+        int conflicts = workers.stream().mapToInt(CompletableFuture::join).sum();
+        assertTrue(conflicts >= WORKERS - 1, "all but one lose the first round");
         assertEquals(Optional.of("200"), text(client.get(counter).kv()));
         assertEquals(200, client.get(counter).kv().orElseThrow().version());
     }
 
-    private void increment(Bytes counter, int times) {
+    /** Returns how many compares failed. All workers read once before any writes. */
+    private int increment(Bytes counter, int times, Phaser haveRead) {
         int done = 0;
+        int conflicts = 0;
         while (done < times) {
             Optional<KeyValue> before = client.get(counter).kv();
+            if (done + conflicts == 0) haveRead.arriveAndAwaitAdvance();
             long next =
                     before.map(kv -> Long.parseLong(kv.value().text().orElseThrow())).orElse(0L)
                             + 1;
@@ -82,7 +94,9 @@ class TransactionsIT {
                     Txn.when(Compare.unchangedSince(counter, revision))
                             .then(Txn.put(counter, Bytes.utf8(Long.toString(next))));
             if (client.txn(add).succeeded()) done++;
+            else conflicts++;
         }
+        return conflicts;
     }
 
     @Test

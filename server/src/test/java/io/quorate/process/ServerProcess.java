@@ -30,7 +30,15 @@ final class ServerProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     private static final List<String> TAKEN_BY_CLIENTS =
-            List.of("calls", "request_bytes", "answer_bytes", "views", "watches");
+            List.of(
+                    "calls",
+                    "request_bytes",
+                    "answer_bytes",
+                    "views",
+                    "watches",
+                    "watches_behind",
+                    "reads_pending",
+                    "session_reads_waiting");
 
     private final Process process;
     private final Path log;

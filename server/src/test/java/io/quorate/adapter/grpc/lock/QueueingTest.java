@@ -14,6 +14,10 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.v1.Fence;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.ProclaimResponse;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.ResignResponse;
 import io.quorate.v1.UnlockRequest;
 import io.quorate.v1.UnlockResponse;
 
@@ -28,17 +32,17 @@ final class QueueingTest {
     private static final ByteString NAME = ByteString.copyFromUtf8("jobs");
 
     private final ServedState served = new ServedState();
-    private final LocksService service =
-            new LocksService(
-                    new Locking(
-                            served.turns,
-                            served.writes,
-                            served.reads,
-                            served.names,
-                            served.headers,
-                            served.failures,
-                            served.watches,
-                            () -> served.nowNanos));
+    private final Locking locking =
+            new Locking(
+                    served.turns,
+                    served.writes,
+                    served.reads,
+                    served.names,
+                    served.headers,
+                    served.failures,
+                    served.watches,
+                    () -> served.nowNanos);
+    private final LocksService service = new LocksService(locking);
     private Fence held;
 
     @BeforeEach
@@ -69,6 +73,26 @@ final class QueueingTest {
     private void assertNothingIsOpen() {
         assertEquals(0, served.watches.size());
         assertEquals(0, served.reads.open());
+    }
+
+    @Test
+    void receiptsNameTheRevisionOfTheirOwnChange() {
+        FakeCall<LockResponse> waiting = ask(2, 1_000);
+        served.pass(1_000);
+        Fence second = waiting.answers.getFirst().getFence();
+        long before = second.getCreateRevision();
+        var elections = new ElectionsService(locking);
+        var proclaimed = new FakeCall<ProclaimResponse>();
+        var resigned = new FakeCall<ResignResponse>();
+        var unlocked = new FakeCall<UnlockResponse>();
+        served.turns.changesBehind = 100;
+        elections.proclaim(ProclaimRequest.newBuilder().setFence(held).build(), proclaimed);
+        elections.resign(ResignRequest.newBuilder().setFence(held).build(), resigned);
+        service.unlock(UnlockRequest.newBuilder().setFence(second).build(), unlocked);
+        served.settle();
+        assertEquals(before + 1, proclaimed.answers.getFirst().getHeader().getRevision());
+        assertEquals(before + 2, resigned.answers.getFirst().getHeader().getRevision());
+        assertEquals(before + 3, unlocked.answers.getFirst().getHeader().getRevision());
     }
 
     @Test
