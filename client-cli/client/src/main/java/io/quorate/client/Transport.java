@@ -23,7 +23,10 @@ public enum Transport {
         return isEpoll() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
-    Class<? extends Channel> channelType() {
-        return isEpoll() ? EpollSocketChannel.class : NioSocketChannel.class;
+    /** A socket that is not connected yet. */
+    Channel socket() {
+        Channel socket = isEpoll() ? new EpollSocketChannel() : new NioSocketChannel();
+        socket.pipeline().addFirst(new GatheredWrites());
+        return socket;
     }
 }

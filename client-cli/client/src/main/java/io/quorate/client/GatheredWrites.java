@@ -1,0 +1,75 @@
+package io.quorate.client;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Copies the small buffers between two flushes into one, because HTTP/2 writes several for each
+ * request. The server does the same, with a Netty whose classes have other names.
+ *
+ * <p>The promise of a write completes when the buffer with its copy was written.
+ */
+final class GatheredWrites extends ChannelOutboundHandlerAdapter {
+
+    /** Larger buffers are passed on as they are. */
+    private static final int SMALL_BYTES_MAX = 4 << 10;
+
+    /** The greatest size of a gathered buffer. */
+    private static final int GATHERED_BYTES_MAX = 32 << 10;
+
+    private ByteBuf gathered;
+    private List<ChannelPromise> promises = new ArrayList<>();
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES_MAX) {
+            handOn(ctx);
+            ctx.write(message, promise);
+            return;
+        }
+        if (gathered != null && gathered.writableBytes() < bytes.readableBytes()) handOn(ctx);
+        if (gathered == null) gathered = ctx.alloc().directBuffer(GATHERED_BYTES_MAX);
+        gathered.writeBytes(bytes);
+        bytes.release();
+        if (!promise.isVoid()) promises.add(promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+        handOn(ctx);
+        ctx.flush();
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        handOn(ctx);
+        ctx.close(promise);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        handOn(ctx);
+    }
+
+    private void handOn(ChannelHandlerContext ctx) {
+        if (gathered == null) return;
+        ByteBuf whole = gathered;
+        List<ChannelPromise> kept = promises;
+        gathered = null;
+        promises = new ArrayList<>();
+        ctx.write(whole).addListener(written -> settle(kept, written));
+    }
+
+    private static void settle(List<ChannelPromise> kept, Future<?> written) {
+        for (ChannelPromise promise : kept) {
+            if (written.isSuccess()) promise.trySuccess();
+            else promise.tryFailure(written.cause());
+        }
+    }
+}
