@@ -138,7 +138,7 @@ final class RandomCalls implements AutoCloseable {
         var options = CallOptions.DEFAULT.withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS);
         ManagedChannel to = channels.get(random.nextInt(channels.size()));
         ClientCall<Q, R> call = to.newCall(method, options);
-        call.start(new Listener<>(method.getFullMethodName(), ask.kibibytes()), headers(ask));
+        call.start(new Listener<>(ask), headers(ask));
         if (answers > 0) call.request(answers);
         for (Message request : ask.requests()) call.sendMessage((Q) request);
         call.halfClose();
@@ -215,16 +215,20 @@ final class RandomCalls implements AutoCloseable {
         return made + " calls: " + ends;
     }
 
-    private synchronized void ended(String method, Status status, Metadata trailers) {
+    private synchronized void ended(Ask ask, Status status, Metadata trailers) {
         room.release();
         ends.merge(status.getCode().name(), 1L, Long::sum);
         if (status.isOk()) done++;
-        else if (!isOfTransport(status) && !isTyped(status, trailers))
-            untyped.add(method + ": " + status);
+        else if (!isOfTransport(ask, status) && !isTyped(status, trailers))
+            untyped.add(ask + ": " + status);
     }
 
-    /** The call's own time was over, or its message had more bytes than a frame may. */
-    private static boolean isOfTransport(Status status) {
+    /**
+     * The call's own time was over, or a message had more bytes than a frame may. For the latter
+     * gRPC resets a stream that has begun to answer.
+     */
+    private static boolean isOfTransport(Ask ask, Status status) {
+        if (status.getCode() == Status.Code.CANCELLED) return ask.exceedsAFrame();
         boolean isTooLarge =
                 status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                         && status.getDescription().contains("exceeds maximum size");
@@ -243,12 +247,10 @@ final class RandomCalls implements AutoCloseable {
 
     private final class Listener<R> extends ClientCall.Listener<R> {
 
-        private final String method;
-        private final int kibibytes;
+        private final Ask ask;
 
-        Listener(String method, int kibibytes) {
-            this.method = method;
-            this.kibibytes = kibibytes;
+        Listener(Ask ask) {
+            this.ask = ask;
         }
 
         @Override
@@ -258,8 +260,8 @@ final class RandomCalls implements AutoCloseable {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            kib.release(kibibytes);
-            ended(method, status, trailers);
+            kib.release(ask.kibibytes());
+            ended(ask, status, trailers);
         }
     }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.client.KvClient;
@@ -16,6 +17,8 @@ import io.quorate.testkit.process.FreePorts;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
 
 import org.junit.jupiter.api.AfterAll;
@@ -94,6 +97,21 @@ class RefusedRequestIT {
         byte[] printed = kvctl("get", key).out();
         assertEquals('\n', printed[VALUE_BYTES_MAX]);
         assertArrayEquals(value, Arrays.copyOf(printed, VALUE_BYTES_MAX));
+    }
+
+    @Test
+    void aBatchOverTheFrameLimitResetsAStreamThatHasAnAnswer() throws Exception {
+        var stream = KvGrpc.newBlockingV2Stub(channel).pipeline();
+        stream.write(batchOf(ByteString.copyFromUtf8("small")));
+        assertEquals(1, stream.read().getResultsCount());
+        stream.write(batchOf(ByteString.copyFrom(new byte[2 * VALUE_BYTES_MAX])));
+        var error = assertThrows(StatusException.class, stream::read);
+        assertEquals(Status.Code.CANCELLED, error.getStatus().getCode(), error::toString);
+    }
+
+    private static PipelineRequest batchOf(ByteString key) {
+        var get = PipelineOperation.newBuilder().setGet(GetRequest.newBuilder().setKey(key));
+        return PipelineRequest.newBuilder().addOperations(get).build();
     }
 
     @Test
