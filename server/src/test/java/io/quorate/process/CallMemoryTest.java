@@ -43,6 +43,7 @@ import java.util.List;
 @Timeout(300)
 class CallMemoryTest {
 
+    private static final int PUTS = 400;
     private static final int KEYS = 8;
     private static final int CONNECTIONS = 10;
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1 << 20]);
@@ -84,9 +85,10 @@ class CallMemoryTest {
 
     @Test
     void largeWritesThatComeTogetherAreDoneOrRefused() {
-        try (var writers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            writers.call(400, Manners.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
-            server.await("answered", () -> writers.ended() == 400);
+        int puts = Integer.getInteger("quorate.crowd.puts", PUTS);
+        try (var writers = new Crowd(server.clientAddress(), CONNECTIONS * puts / PUTS)) {
+            writers.call(puts, Manners.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
+            server.await("answered", () -> writers.ended() == puts);
             assertTyped(writers);
         }
         assertServes();

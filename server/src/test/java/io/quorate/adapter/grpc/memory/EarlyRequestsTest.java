@@ -148,7 +148,7 @@ final class EarlyRequestsTest {
         for (int i = 0; i < STREAMS; i++) {
             KvGrpc.newStub(channel).pipeline(new Collecting<>(atClients)).onNext(batch);
         }
-        long framedBytes = 5 + batch.getSerializedSize();
+        long framedBytes = 5L + batch.getSerializedSize();
         while (earlyBytes() < STREAMS * framedBytes) Thread.onSpinWait();
     }
 
