@@ -20,6 +20,9 @@ final class GatheredWrites extends ChannelOutboundHandlerAdapter {
     /** Larger buffers are passed on as they are. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
+    /** A gathered buffer begins small, because a full socket may keep one for each flush. */
+    private static final int FIRST_BYTES = 512;
+
     /** The greatest size of a gathered buffer. */
     private static final int GATHERED_BYTES_MAX = 32 << 10;
 
@@ -33,8 +36,8 @@ final class GatheredWrites extends ChannelOutboundHandlerAdapter {
             ctx.write(message, promise);
             return;
         }
-        if (gathered != null && gathered.writableBytes() < bytes.readableBytes()) handOn(ctx);
-        if (gathered == null) gathered = ctx.alloc().directBuffer(GATHERED_BYTES_MAX);
+        if (gathered != null && gathered.maxWritableBytes() < bytes.readableBytes()) handOn(ctx);
+        if (gathered == null) gathered = ctx.alloc().directBuffer(FIRST_BYTES, GATHERED_BYTES_MAX);
         gathered.writeBytes(bytes);
         bytes.release();
         if (!promise.isVoid()) promises.add(promise);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 
@@ -32,6 +33,15 @@ final class GatheredWritesTest {
         }
         assertEquals(List.of(29, 5_000, 7), sizes);
         assertTrue(writes.stream().allMatch(ChannelFuture::isSuccess));
+    }
+
+    /** A full socket keeps the buffer of each flush. */
+    @Test
+    void aSmallFlushTakesLittleMemory() {
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[80]));
+        ByteBuf flushed = channel.readOutbound();
+        assertTrue(flushed.capacity() <= 512, flushed::toString);
+        flushed.release();
     }
 
     @Test

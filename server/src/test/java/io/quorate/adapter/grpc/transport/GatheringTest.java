@@ -42,6 +42,15 @@ final class GatheringTest {
         assertEquals(0, first.refCnt());
     }
 
+    /** A full socket keeps the buffer of each flush. */
+    @Test
+    void aSmallFlushTakesLittleMemory() {
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[80]));
+        ByteBuf flushed = channel.readOutbound();
+        assertTrue(flushed.capacity() <= 512, flushed::toString);
+        flushed.release();
+    }
+
     @Test
     void aLargeBufferIsHandedOnUncopiedAndInItsPlace() {
         ByteBuf large = Unpooled.wrappedBuffer(new byte[LARGE]);
