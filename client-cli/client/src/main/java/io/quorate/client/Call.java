@@ -55,6 +55,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private final Context callerContext;
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
     private ClientCall<Q, R> attempt;
+    private Link link;
     private Link.StreamWatch watch;
     private boolean isUpkeep;
     private boolean admitted;
@@ -168,21 +169,21 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     /** Gives the attempt up. It still ends with {@link #onClose}. */
     void abandon() {
-        Link.abandon(attempt);
+        link.abandon(attempt);
     }
 
     private void send(long nowNanos, Endpoint to) {
         waitNoMore();
-        Link link = core.links(to).forCalls(nowNanos);
+        link = core.links(to).forCalls(nowNanos);
         leftAtOnce = link.isReady(nowNanos);
         watch = leftAtOnce ? null : new Link.StreamWatch();
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = group.leadersHeaders(nowNanos);
-        if (callerContext.equals(Context.current())) send(link, options, headers);
-        else callerContext.run(() -> send(link, options, headers));
+        if (callerContext.equals(Context.current())) send(options, headers);
+        else callerContext.run(() -> send(options, headers));
     }
 
-    private void send(Link link, CallOptions options, Metadata headers) {
+    private void send(CallOptions options, Metadata headers) {
         ClientCall<Q, R> made = link.channel().newCall(method, options);
         attempt = made;
         begun(made);

@@ -1,50 +1,80 @@
 package io.quorate.client;
 
 import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
 
 import java.util.Set;
 
 /**
  * Follows the connections of a channel. Counts those that take the place of earlier ones, and logs
- * when an endpoint cannot be reached, and when it can be reached again.
+ * when an endpoint cannot be reached, and when it can be reached again. While no connection comes
+ * about, it has the name looked up again.
  */
 final class Connections {
 
-    private final ManagedChannel channel;
+    private final Link link;
     private final String endpoint;
     private final Set<String> outOfReach;
-    private final ClientMetrics metrics;
+    private final Core core;
     private boolean hasConnected;
+
+    /** Owned by the event loop. */
+    private boolean isLookPlanned;
 
     /**
      * @param outOfReach the endpoints that cannot be reached; an endpoint may have several channels
      */
-    Connections(
-            ManagedChannel channel,
-            String endpoint,
-            Set<String> outOfReach,
-            ClientMetrics metrics) {
-        this.channel = channel;
+    Connections(Link link, String endpoint, Set<String> outOfReach, Core core) {
+        this.link = link;
         this.endpoint = endpoint;
         this.outOfReach = outOfReach;
-        this.metrics = metrics;
+        this.core = core;
     }
 
     /** The channel calls this again whenever its state has changed. */
     void follow() {
-        ConnectivityState state = channel.getState(false);
-        if (state == ConnectivityState.SHUTDOWN) return;
-        if (state == ConnectivityState.TRANSIENT_FAILURE && outOfReach.add(endpoint)) {
-            Log.info("{} cannot be reached", endpoint);
+        ConnectivityState state = link.channel().getState(false);
+        switch (state) {
+            case SHUTDOWN -> {
+                return;
+            }
+            case IDLE -> {}
+            case CONNECTING -> core.execute(this::lookSoon);
+            case READY -> connected();
+            case TRANSIENT_FAILURE -> failed();
         }
-        if (state == ConnectivityState.READY) connected();
-        channel.notifyWhenStateChanged(state, this::follow);
+        link.channel().notifyWhenStateChanged(state, this::follow);
+    }
+
+    private void failed() {
+        if (outOfReach.add(endpoint)) Log.info("{} cannot be reached", endpoint);
+        core.execute(this::look);
+    }
+
+    /**
+     * An address that is gone does not refuse, so gRPC would wait for it until its time is over.
+     */
+    private void lookSoon() {
+        if (isLookPlanned || !link.hasName()) return;
+        isLookPlanned = true;
+        core.afterwards(
+                Link.LOOK_PACE_NANOS,
+                () -> {
+                    isLookPlanned = false;
+                    look();
+                });
+    }
+
+    private void look() {
+        ConnectivityState state = link.channel().getState(false);
+        if (state != ConnectivityState.CONNECTING && state != ConnectivityState.TRANSIENT_FAILURE)
+            return;
+        link.lookAgain(System.nanoTime());
+        lookSoon();
     }
 
     private void connected() {
         if (outOfReach.remove(endpoint)) Log.info("{} can be reached again", endpoint);
-        if (hasConnected) metrics.reconnected();
+        if (hasConnected) core.metrics().reconnected();
         hasConnected = true;
     }
 }

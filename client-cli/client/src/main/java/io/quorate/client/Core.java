@@ -8,7 +8,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
-import io.quorate.wire.Address;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -22,7 +21,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * What the calls of one client share: the event loop, the routes to the groups, a link to each
@@ -222,42 +220,19 @@ final class Core {
             known.retire();
             outOfReach.remove(known.address());
         }
-        links[endpoint.index()] = new EndpointLinks(endpoint, this::connected);
+        var name =
+                new EndpointName(hostNames, all -> execute(() -> all.forEach(routing::alsoGiven)));
+        links[endpoint.index()] =
+                new EndpointLinks(
+                        endpoint,
+                        (to, windowBytes, nowNanos) -> connected(to, name, windowBytes, nowNanos));
         return links[endpoint.index()];
     }
 
-    private Link connected(Endpoint endpoint, int windowBytes, long nowNanos) {
-        var link =
-                new Link(
-                        endpoint,
-                        loop,
-                        transport,
-                        name -> addresses(name, endpoint),
-                        interceptors,
-                        windowBytes,
-                        nowNanos);
-        new Connections(link.channel(), endpoint.address(), outOfReach, metrics).follow();
+    private Link connected(Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
+        var link = new Link(endpoint, loop, transport, name, interceptors, windowBytes, nowNanos);
+        new Connections(link, endpoint.address(), outOfReach, this).follow();
         return link;
-    }
-
-    /**
-     * Looks a name up outside the event loop. If the name has several addresses, each is an
-     * endpoint.
-     */
-    private List<InetAddress> addresses(Address name, Endpoint endpoint)
-            throws UnknownHostException {
-        List<InetAddress> found =
-                outOfReach.contains(endpoint.address())
-                        ? hostNames.findAnew(name.host())
-                        : hostNames.find(name.host());
-        List<String> members =
-                found.stream()
-                        .filter(each -> each.getClass() == found.get(0).getClass())
-                        .map(each -> new Address(each.getHostAddress(), name.port()).toString())
-                        .collect(Collectors.toUnmodifiableList());
-        // One IPv4 and one IPv6 address are one member.
-        if (members.size() > 1) execute(() -> members.forEach(routing::alsoGiven));
-        return found;
     }
 
     /** Whether the next call should go on a stream. */

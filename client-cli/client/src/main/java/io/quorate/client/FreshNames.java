@@ -2,9 +2,7 @@ package io.quorate.client;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,14 +19,13 @@ final class FreshNames implements Core.HostNames {
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     private final LongSupplier clock;
-    private final long begunNanos;
 
     /**
-     * @param clock monotonic, in nanoseconds
+     * @param clock monotonic, in nanoseconds; the same for all clients of a process, because they
+     *     share the cache
      */
     FreshNames(LongSupplier clock) {
         this.clock = clock;
-        this.begunNanos = clock.getAsLong();
     }
 
     @Override
@@ -36,21 +33,14 @@ final class FreshNames implements Core.HostNames {
         return List.of(InetAddress.getAllByName(host));
     }
 
-    /** The name as it was given counts too, because some files of hosts mind the case. */
+    /** Falls back on the name as it was given, because some files of hosts mind the case. */
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
-        long second = (clock.getAsLong() - begunNanos) / SECOND_NANOS;
-        Set<InetAddress> found = new LinkedHashSet<>(known(spelled(host, second)));
-        found.addAll(known(host));
-        if (found.isEmpty()) throw new UnknownHostException(host);
-        return List.copyOf(found);
-    }
-
-    private List<InetAddress> known(String host) {
+        long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
         try {
-            return find(host);
+            return find(spelled(host, second));
         } catch (UnknownHostException unknown) {
-            return List.of();
+            return find(host);
         }
     }
 

@@ -41,6 +41,9 @@ final class Link {
     /** The least time between two attempts to connect to an endpoint that refuses. */
     private static final long RECONNECT_PACE_NANOS = 10_000_000L;
 
+    /** The least time between two looks for another address of a name. */
+    static final long LOOK_PACE_NANOS = 250_000_000L;
+
     /** Netty would wait 30 s for an address that is gone, before its name is looked up again. */
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
@@ -52,7 +55,10 @@ final class Link {
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
     private final ManagedChannel channel;
+    private final NameLookup.Names names;
+    private final boolean hasName;
     private long lastResetNanos;
+    private long lastLookNanos;
 
     /**
      * @param names looks up the endpoint's host name, if it has one
@@ -67,8 +73,12 @@ final class Link {
             List<ClientInterceptor> interceptors,
             int windowBytes,
             long nowNanos) {
+        Address address = HostPort.dialled(endpoint.address());
+        this.names = names;
+        this.hasName = !address.isLiteral();
+        this.lastLookNanos = nowNanos - LOOK_PACE_NANOS;
         this.channel =
-                builder(HostPort.dialled(endpoint.address()), names)
+                builder(address, names)
                         .usePlaintext()
                         .directExecutor()
                         .disableRetry()
@@ -118,6 +128,21 @@ final class Link {
         return false;
     }
 
+    boolean hasName() {
+        return hasName;
+    }
+
+    /**
+     * The endpoint does not answer, so its name may have another address. If it has, gRPC leaves
+     * the old one, even with a connection to it.
+     */
+    void lookAgain(long nowNanos) {
+        if (!hasName || nowNanos - lastLookNanos < LOOK_PACE_NANOS) return;
+        lastLookNanos = nowNanos;
+        names.doubt();
+        channel.resetConnectBackoff();
+    }
+
     /** Lets the next call wait for a new attempt to connect, and not fail because of an old one. */
     void forgetFailure() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.enterIdle();
@@ -127,7 +152,8 @@ final class Link {
      * Cancels a call. If its connection is gone, cancelling does nothing, and gRPC ends the call
      * only after the responses that it still holds. So the listener may get these first.
      */
-    static void abandon(ClientCall<?, ?> call) {
+    void abandon(ClientCall<?, ?> call) {
+        lookAgain(System.nanoTime());
         call.cancel("given up by the caller", null);
         call.request(Integer.MAX_VALUE);
     }

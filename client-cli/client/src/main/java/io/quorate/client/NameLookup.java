@@ -31,6 +31,9 @@ final class NameLookup extends NameResolver {
 
         /** The addresses of a name, the best first. May block. */
         List<InetAddress> find(Address name) throws UnknownHostException;
+
+        /** An address of the name does not answer, so no cache is to be trusted from now on. */
+        void doubt();
     }
 
     static {
@@ -41,6 +44,7 @@ final class NameLookup extends NameResolver {
     private final Args args;
     private Listener2 listener;
     private boolean isAsking;
+    private boolean hasFound;
 
     private NameLookup(Address name, Args args) {
         this.name = name;
@@ -80,16 +84,19 @@ final class NameLookup extends NameResolver {
                                     .map(host -> new InetSocketAddress(host, name.port()))
                                     .map(EquivalentAddressGroup::new)
                                     .collect(Collectors.toList()));
-        } catch (UnknownHostException unknown) {
+        } catch (UnknownHostException | RuntimeException unknown) {
             found = StatusOr.fromStatus(Status.UNAVAILABLE.withCause(unknown));
         }
         var result = ResolutionResult.newBuilder().setAddressesOrError(found).build();
-        args.getSynchronizationContext()
-                .execute(
-                        () -> {
-                            isAsking = false;
-                            listener.onResult2(result);
-                        });
+        args.getSynchronizationContext().execute(() -> tell(result));
+    }
+
+    /** A failure would close a sound connection, so the channel keeps the addresses that it has. */
+    private void tell(ResolutionResult result) {
+        isAsking = false;
+        boolean isFound = result.getAddressesOrError().hasValue();
+        if (isFound || !hasFound) listener.onResult2(result);
+        hasFound |= isFound;
     }
 
     @Override

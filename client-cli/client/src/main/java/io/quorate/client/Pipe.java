@@ -12,6 +12,7 @@ import io.quorate.client.core.Piped;
 import io.quorate.client.core.PipelineEffect;
 import io.quorate.client.core.PipelineInput;
 import io.quorate.client.core.PipelineMachine;
+import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineFailure;
@@ -149,6 +150,9 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
         } else if (effect instanceof PipelineEffect.Succeed<PipedCall<?, ?, ?>> success) {
             success.operation().succeeded(result);
         } else if (effect instanceof PipelineEffect.Fail<PipedCall<?, ?, ?>> fail) {
+            if (fail.failure().reason() == Reason.DEADLINE_PASSED) {
+                stream.ifPresent(silent -> silent.link.lookAgain(nowNanos));
+            }
             fail.operation().failed(fail.failure());
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
@@ -181,10 +185,12 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
     /** One stream. */
     private final class Stream extends ClientCall.Listener<PipelineResponse> {
 
+        private final Link link;
         private final ClientCall<PipelineRequest, PipelineResponse> call;
 
         Stream(Link link) {
             var method = KvGrpc.getPipelineMethod();
+            this.link = link;
             this.call = link.channel().newCall(method, CallOptions.DEFAULT);
         }
 
@@ -203,6 +209,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
         }
 
         void abandon() {
+            link.lookAgain(System.nanoTime());
             call.cancel("given up by the caller", null);
         }
 

@@ -210,7 +210,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         }
 
         void abandon() {
-            Link.abandon(call);
+            lane.link().abandon(call);
         }
 
         Sent sent() {

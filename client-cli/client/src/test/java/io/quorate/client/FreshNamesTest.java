@@ -59,7 +59,7 @@ final class FreshNamesTest {
                         .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
-        assertEquals("[2][2][2][3, 2]", output);
+        assertEquals("[2][2][2][3]", output);
     }
 
     @Test

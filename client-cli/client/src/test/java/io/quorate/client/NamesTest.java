@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Endpoints that are names: each address behind one is tried, and a new one is found. */
@@ -70,24 +72,77 @@ final class NamesTest extends ClientCases {
     void aNameIsLookedUpAnewWhenItsAddressAnswersNoConnection() throws IOException {
         FakeMember member = cluster.member(1);
         InetAddress old = local(4);
-        InetAddress moved = local(1);
-        var names =
-                new Core.HostNames() {
-                    @Override
-                    public List<InetAddress> find(String host) {
-                        return List.of(old);
-                    }
-
-                    @Override
-                    public List<InetAddress> findAnew(String host) {
-                        return List.of(moved, old);
-                    }
-                };
         int port = Integer.parseInt(port(member));
         try (var _ = new ServerSocket(port, 1, old);
                 var _ = new Socket(old, port);
                 var _ = new Socket(old, port)) {
-            assertEquals("n1", client(port(member), names).put(KEY, VALUE).header().node());
+            KvClient client = client(port(member), new Cached(old, local(1)));
+            assertEquals("n1", client.put(KEY, VALUE).header().node());
+        }
+    }
+
+    /** gRPC waits for ever for the first word of a connection that was accepted. */
+    @Test
+    void aNameIsLookedUpAnewWhileItsAddressSaysNothing() throws IOException {
+        FakeMember member = cluster.member(1);
+        try (var _ = new ServerSocket(Integer.parseInt(port(member)), 9, local(5))) {
+            KvClient client = client(port(member), new Cached(local(5), local(1)));
+            assertEquals("n1", client.put(KEY, VALUE).header().node());
+        }
+    }
+
+    @Test
+    void theOldAddressIsNotDialledAgainOnceTheMemberWasFound() throws IOException {
+        var names = new Cached(local(6), local(1));
+        KvClient client = client(port(cluster.member(1)), names);
+        client.put(KEY, VALUE);
+        int stale = names.staleAnswers.get();
+        try (var pipeline = client.pipeline()) {
+            assertEquals("n1", pipeline.put(KEY, VALUE).join().header().node());
+        }
+        assertEquals(stale, names.staleAnswers.get());
+    }
+
+    @Test
+    void aConnectionOutlivesItsName() throws IOException {
+        var asked = new AtomicInteger();
+        var failed = new CompletableFuture<Void>();
+        List<InetAddress> here = List.of(local(1));
+        KvClient client =
+                client(
+                        port(cluster.member(1)),
+                        name -> {
+                            if (asked.getAndIncrement() == 0) return here;
+                            if (asked.get() > 2) failed.complete(null);
+                            throw new UnknownHostException(name);
+                        });
+        client.put(KEY, VALUE);
+        // A call that is given up has the name looked up again.
+        while (!failed.isDone()) client.getAsync(KEY).cancel(false);
+        client.put(KEY, VALUE);
+    }
+
+    /** A cache that keeps the old address of a member that has moved. */
+    private static final class Cached implements Core.HostNames {
+
+        private final InetAddress old;
+        private final InetAddress moved;
+        private final AtomicInteger staleAnswers = new AtomicInteger();
+
+        Cached(InetAddress old, InetAddress moved) {
+            this.old = old;
+            this.moved = moved;
+        }
+
+        @Override
+        public List<InetAddress> find(String host) {
+            staleAnswers.incrementAndGet();
+            return List.of(old);
+        }
+
+        @Override
+        public List<InetAddress> findAnew(String host) {
+            return List.of(moved);
         }
     }
 

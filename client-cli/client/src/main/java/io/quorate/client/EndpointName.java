@@ -1,0 +1,47 @@
+package io.quorate.client;
+
+import io.quorate.wire.Address;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Looks up the name of one endpoint for all its links. Once an address has failed, it never asks
+ * the JVM's cache again, which may still hold that address. Safe to share between threads.
+ */
+final class EndpointName implements NameLookup.Names {
+
+    private final Core.HostNames hostNames;
+    private final Consumer<List<String>> severalMembers;
+    private volatile boolean isDoubted;
+
+    /**
+     * @param severalMembers gets the addresses of a name that stands for more than one member
+     */
+    EndpointName(Core.HostNames hostNames, Consumer<List<String>> severalMembers) {
+        this.hostNames = hostNames;
+        this.severalMembers = severalMembers;
+    }
+
+    @Override
+    public List<InetAddress> find(Address name) throws UnknownHostException {
+        List<InetAddress> found =
+                isDoubted ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
+        // One IPv4 and one IPv6 address are one member.
+        List<String> members =
+                found.stream()
+                        .filter(each -> each.getClass() == found.get(0).getClass())
+                        .map(each -> new Address(each.getHostAddress(), name.port()).toString())
+                        .collect(Collectors.toUnmodifiableList());
+        if (members.size() > 1) severalMembers.accept(members);
+        return found;
+    }
+
+    @Override
+    public void doubt() {
+        isDoubted = true;
+    }
+}
