@@ -128,7 +128,8 @@ public final class Bounding implements ServerInterceptor {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            metered.release();
+            // gRPC keeps a stream's incomplete request until the end has left, behind all answers.
+            if (getMethodDescriptor().getType().clientSendsOneMessage()) metered.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;
             onlyAnswer.ifPresent(super::sendMessage);

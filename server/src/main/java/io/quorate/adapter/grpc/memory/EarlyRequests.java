@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.quorate.adapter.grpc.transport.Connections;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -54,25 +55,40 @@ public final class EarlyRequests extends ChannelInboundHandlerAdapter {
                         .flatMap(port -> OpenStream.allOf(port).stream())
                         .filter(open -> unwantedBytes(open) > 0)
                         .toList();
-        if (areHarmless(ahead)) return;
+        if (unwantedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
-        // Refusals leave in tasks that wait already, and that frees their calls' buffers.
-        loop.execute(() -> resetIfOverrun(ahead));
+        // A pipeline refuses in one task, and gRPC writes the refusal and frees buffers in the
+        // next.
+        loop.execute(() -> loop.execute(() -> resetIfOverrun(ahead)));
     }
 
-    /** What is left belongs to clients that read neither their answers nor their refusals. */
+    /**
+     * A reset leaves outcomes unknown, so it hits as few streams as possible, and first those whose
+     * clients read neither their answers nor their refusals.
+     */
     private void resetIfOverrun(List<OpenStream> ahead) {
-        if (!room.isOverrun() || areHarmless(ahead)) return;
-        for (OpenStream open : ahead) {
-            if (unwantedBytes(open) > 0) open.end();
+        if (!room.isOverrun()) return;
+        List<OpenStream> worstFirst =
+                ahead.stream()
+                        .filter(open -> unwantedBytes(open) > 0)
+                        .sorted(
+                                Comparator.comparing(OpenStream::hasAnswers)
+                                        .thenComparingLong(this::unwantedBytes)
+                                        .reversed())
+                        .toList();
+        long left = unwantedBytes(worstFirst);
+        for (OpenStream open : worstFirst) {
+            if (left <= HARMLESS_BYTES) return;
+            left -= unwantedBytes(open);
+            open.end();
         }
     }
 
-    private boolean areHarmless(List<OpenStream> ahead) {
-        return ahead.stream().mapToLong(this::unwantedBytes).sum() <= HARMLESS_BYTES;
+    private long unwantedBytes(List<OpenStream> ahead) {
+        return ahead.stream().mapToLong(this::unwantedBytes).sum();
     }
 
     private long unwantedBytes(OpenStream open) {
-        return open.isClosed() ? 0 : open.earlyBytes() + streams.refusedBytes(open);
+        return open.isEnded() ? 0 : open.earlyBytes() + streams.refusedBytes(open);
     }
 }

@@ -39,8 +39,9 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
         return new OpenStream(connection.pipeline().context(http), http, newest);
     }
 
-    boolean isClosed() {
-        return stream.state() == Http2Stream.State.CLOSED;
+    /** Whether the call's end has left. gRPC then drops whatever the client still sends. */
+    boolean isEnded() {
+        return !stream.state().localSideOpen();
     }
 
     /** Whether answers wait until the client accepts them. */

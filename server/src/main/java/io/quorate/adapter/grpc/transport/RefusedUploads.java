@@ -10,7 +10,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 /**
  * Tells a client to stop sending a request that is refused already (RFC 9113, 8.1). gRPC would let
  * it send the rest. A client that tries again would then pile up requests in its own memory, and
- * the overloaded member would have to read them all. One for each connection; on the loop.
+ * the overloaded member would have to read them all. The reset follows the call's answers and its
+ * end, so the client keeps these. One for each connection; on the loop.
  */
 public final class RefusedUploads extends ChannelInboundHandlerAdapter {
 
@@ -48,13 +49,8 @@ public final class RefusedUploads extends ChannelInboundHandlerAdapter {
             context.flush();
         }
 
-        /**
-         * A refusal is one frame of headers. Calls with answers are left alone, because a reset may
-         * cost a client those that it has not read yet.
-         */
         private static boolean isRefusedAndSending(Http2Stream stream) {
-            return stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
-                    && !stream.isTrailersSent();
+            return stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL;
         }
     }
 }

@@ -6,17 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.Connections;
 import io.quorate.adapter.grpc.transport.OneLoop;
-import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.transport.OneServer;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
@@ -29,9 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -56,35 +50,27 @@ final class EarlyRequestsTest {
     private final List<Runnable> endings = new ArrayList<>();
     private final BlockingQueue<Object> atServices = new LinkedBlockingQueue<>();
     private final BlockingQueue<Object> atClients = new LinkedBlockingQueue<>();
-    private Server server;
+    private OneServer server;
     private ManagedChannel channel;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() {
         server =
-                NettyServerBuilder.forAddress(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .bossEventLoopGroup(loop.loop)
-                        .workerEventLoopGroup(loop.loop)
-                        .channelFactory(() -> Sockets.server(connections))
-                        .directExecutor()
-                        .flowControlWindow(64 << 20)
-                        .addStreamTracerFactory(Metered.factory(memory, loop.loop))
-                        .intercept(new Bounding(memory, failures))
-                        .intercept(streams)
-                        .addService(new Busy())
-                        .build()
-                        .start();
-        channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                        .usePlaintext()
-                        .build();
+                new OneServer(
+                        loop,
+                        connections,
+                        its ->
+                                its.flowControlWindow(64 << 20)
+                                        .addStreamTracerFactory(Metered.factory(memory, loop.loop))
+                                        .intercept(new Bounding(memory, failures))
+                                        .intercept(streams)
+                                        .addService(new Busy()));
+        channel = server.dial();
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
-        server.shutdownNow();
+        server.close();
         loop.close();
     }
 

@@ -5,16 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.transport.Connections;
 import io.quorate.adapter.grpc.transport.OneLoop;
-import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.transport.OneServer;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
@@ -25,9 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -48,33 +42,19 @@ final class UnreadAnswersTest {
     private final UnreadAnswers unread =
             new UnreadAnswers(connections, new AnswerRoom(0, () -> 1, System::nanoTime));
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    private Server server;
+    private OneServer server;
     private ManagedChannel channel;
     private long seconds;
 
     @BeforeEach
-    void start() throws IOException {
-        server =
-                NettyServerBuilder.forAddress(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .bossEventLoopGroup(loop.loop)
-                        .workerEventLoopGroup(loop.loop)
-                        .channelFactory(() -> Sockets.server(connections))
-                        .directExecutor()
-                        .addService(new Pages())
-                        .build()
-                        .start();
-        channel =
-                NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
-                        .flowControlWindow(WINDOW_BYTES)
-                        .usePlaintext()
-                        .build();
+    void start() {
+        server = new OneServer(loop, connections, its -> its.addService(new Pages()));
+        channel = server.dial(its -> its.flowControlWindow(WINDOW_BYTES));
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
-        server.shutdownNow();
+        server.close();
         loop.close();
     }
 
