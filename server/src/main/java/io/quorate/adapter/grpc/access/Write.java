@@ -12,18 +12,33 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A client's write, with the way to answer it.
  *
  * @param command the valid command, with the client's sequence number if the request has one
+ * @param fits whether an outcome has the form of this write's
  * @param response makes the answer when the command is done
  * @param receipt makes the header for an error that says that the write was done before
  */
 public record Write<T>(
         Command command,
+        Predicate<Outcome> fits,
         BiFunction<Outcome, Standing, T> response,
         Function<Standing, ResponseHeader> receipt) {
+
+    /**
+     * The outcome to answer with. The state knows a repeated write only by a checksum, so it may
+     * give the outcome of another write that had the same sequence number.
+     */
+    public Outcome judged(Outcome outcome) {
+        return command instanceof Command.Once once
+                        && !(outcome instanceof Outcome.Refused)
+                        && !fits.test(outcome)
+                ? new Outcome.Refused(new Objection.OtherChange(once.sequence()))
+                : outcome;
+    }
 
     /** Translates an objection to the status for the caller. */
     public StatusRuntimeException refusal(

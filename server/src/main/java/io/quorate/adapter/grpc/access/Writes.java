@@ -20,6 +20,7 @@ import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /** Passes commands to the replica, and answers calls with their outcomes. */
 public final class Writes {
@@ -39,6 +40,7 @@ public final class Writes {
         post(
                 write.command(),
                 responses,
+                write::judged,
                 write.response(),
                 (objection, standing) -> write.refusal(objection, standing, calls));
     }
@@ -49,12 +51,18 @@ public final class Writes {
             StreamObserver<T> responses,
             BiFunction<Outcome, Standing, T> response) {
         Requests.check(Limits.whyInvalid(command));
-        post(command, responses, response, (objection, _) -> Objections.status(objection, calls));
+        post(
+                command,
+                responses,
+                UnaryOperator.identity(),
+                response,
+                (objection, _) -> Objections.status(objection, calls));
     }
 
     private <T> void post(
             Command command,
             StreamObserver<T> responses,
+            UnaryOperator<Outcome> judged,
             BiFunction<Outcome, Standing, T> response,
             BiFunction<Objection, Standing, StatusRuntimeException> refusal) {
         // A command takes memory until it is done, even if its client does not wait for it.
@@ -62,8 +70,9 @@ public final class Writes {
         var answer =
                 new WriteAnswer() {
                     @Override
-                    public void done(Outcome outcome, Standing standing) {
+                    public void done(Outcome applied, Standing standing) {
                         over.run();
+                        Outcome outcome = judged.apply(applied);
                         if (outcome instanceof Outcome.Refused refused) {
                             Answers.fail(responses, refusal.apply(refused.objection(), standing));
                         } else {

@@ -31,6 +31,7 @@ import io.quorate.v1.TxnResponse;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Translates requests to commands and reads, and outcomes to answers, for single calls and for
@@ -80,6 +81,7 @@ final class KvRequests {
         return write(
                 command,
                 context,
+                Outcome.Put.class::isInstance,
                 (outcome, standing) -> written.put(key, outcome, standing, session));
     }
 
@@ -96,6 +98,7 @@ final class KvRequests {
         return write(
                 new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
                 context,
+                Outcome.Deleted.class::isInstance,
                 (outcome, standing) -> written.delete(outcome, standing, session));
     }
 
@@ -105,19 +108,21 @@ final class KvRequests {
         return write(
                 TxnRequests.command(keyspace, request.getTxn()),
                 context,
+                outcome -> WriteResponses.fits(request.getTxn(), outcome),
                 (outcome, standing) -> written.txn(request.getTxn(), outcome, standing, session));
     }
 
     private <T> Write<T> write(
             Command.Change change,
             RequestContext context,
+            Predicate<Outcome> fits,
             BiFunction<Outcome, Standing, T> response) {
         if (context.hasQuorum()) {
             throw Failures.invalid("R, W and contexts are only for quorum keyspaces");
         }
         Command.Write asked = fenced(change, context);
         Requests.check(Limits.whyInvalid(asked));
-        return new Write<>(numbered(asked, context), response, headers::ofChange);
+        return new Write<>(numbered(asked, context), fits, response, headers::ofChange);
     }
 
     /** The change with the request's fence, if it has one. */

@@ -47,7 +47,8 @@ final class PipelineWrite extends PipelineStep implements WriteAnswer {
     }
 
     @Override
-    public void done(Outcome outcome, Standing standing) {
+    public void done(Outcome applied, Standing standing) {
+        Outcome outcome = write.judged(applied);
         if (outcome instanceof Outcome.Refused refused) {
             refused(refused.objection(), standing);
         } else {

@@ -14,6 +14,7 @@ import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnDeleteResult;
+import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnOperationResult;
 import io.quorate.v1.TxnPutResult;
 import io.quorate.v1.TxnReadResult;
@@ -22,6 +23,7 @@ import io.quorate.v1.TxnResult;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Translates the outcomes of commands to answers. */
 final class WriteResponses {
@@ -62,13 +64,38 @@ final class WriteResponses {
                 .build();
     }
 
+    /** Whether an outcome has a result of the right kind for each operation of its branch. */
+    static boolean fits(io.quorate.v1.Txn asked, Outcome outcome) {
+        if (!(outcome instanceof Outcome.Txn done)) return false;
+        var operations = branch(asked, done);
+        return operations.size() == done.results().size()
+                && IntStream.range(0, operations.size())
+                        .allMatch(i -> fits(operations.get(i), done.results().get(i)));
+    }
+
+    private static boolean fits(TxnOperation asked, Outcome result) {
+        return switch (asked.getOperationCase()) {
+            case PUT -> result instanceof Outcome.Put;
+            case DELETE -> result instanceof Outcome.Deleted;
+            case READ -> result instanceof Outcome.Read;
+            case TXN -> fits(asked.getTxn(), result);
+            case OPERATION_NOT_SET -> false;
+        };
+    }
+
+    private static List<TxnOperation> branch(io.quorate.v1.Txn asked, Outcome.Txn done) {
+        return done.branch() == Outcome.Branch.SUCCESS
+                ? asked.getSuccessList()
+                : asked.getFailureList();
+    }
+
     /**
      * Walks through the request beside its outcome, because a put's previous version does not
      * contain its key.
      */
     private static TxnResult result(io.quorate.v1.Txn asked, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;
-        var operations = succeeded ? asked.getSuccessList() : asked.getFailureList();
+        var operations = branch(asked, done);
         var result = TxnResult.newBuilder().setSucceeded(succeeded);
         for (int i = 0; i < operations.size(); i++) {
             var operation = operations.get(i);

@@ -14,17 +14,24 @@ import io.quorate.adapter.grpc.peer.Identity;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Objection;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.session.Floor;
 import io.quorate.replica.Standing;
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnPut;
+import io.quorate.v1.TxnRequest;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Optional;
 
 /** What a request says is judged before it becomes a command: a wrong one is its caller's fault. */
@@ -69,6 +76,36 @@ final class KvRequestsTest {
         assertEquals(2, detail.getReceipt().getEpoch());
         var notDone = write.refusal(new Objection.UnknownLease(1), standing, CallListener.NOBODY);
         assertEquals(false, PipelineFailures.of(notDone).getDetail().hasReceipt());
+    }
+
+    /** Two writes under one number can have the same checksum, and the state then confuses them. */
+    @Test
+    void theOutcomeOfAnotherKindOfWriteIsRefused() {
+        var numbered =
+                RequestContext.newBuilder().setClientId(1).setSequence(5).setLowestUnanswered(1);
+        var refused = new Outcome.Refused(new Objection.OtherChange(5));
+        var put = new Outcome.Put(3);
+        var deleted = new Outcome.Deleted(3, 1);
+        assertEquals(put, requests.put(1, put(numbered).build()).judged(put));
+        assertEquals(refused, requests.put(1, put(numbered).build()).judged(deleted));
+        var delete = DeleteRequest.newBuilder().setKey(KEY).setContext(numbered).build();
+        assertEquals(refused, requests.delete(1, delete).judged(put));
+
+        var onePut =
+                Txn.newBuilder()
+                        .addSuccess(
+                                TxnOperation.newBuilder().setPut(TxnPut.newBuilder().setKey(KEY)));
+        var txn =
+                requests.txn(
+                        1, TxnRequest.newBuilder().setTxn(onePut).setContext(numbered).build());
+        assertEquals(succeeded(put), txn.judged(succeeded(put)));
+        for (Outcome other : List.of(put, succeeded(), succeeded(deleted), succeeded(put, put))) {
+            assertEquals(refused, txn.judged(other));
+        }
+    }
+
+    private static Outcome succeeded(Outcome... results) {
+        return new Outcome.Txn(3, Outcome.Branch.SUCCESS, List.of(results));
     }
 
     private static Fence.Builder fence() {
