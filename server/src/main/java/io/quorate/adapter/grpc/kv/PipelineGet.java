@@ -15,6 +15,7 @@ import io.quorate.v1.PipelineResult;
 final class PipelineGet extends PipelineStep implements ReadAnswer {
 
     private final KvRequests.Get asked;
+    private boolean isServed;
 
     PipelineGet(PipelineStream stream, int requestBytes, KvRequests.Get asked) {
         super(stream, requestBytes, Effect.READS, answerOf(asked.level()));
@@ -41,6 +42,11 @@ final class PipelineGet extends PipelineStep implements ReadAnswer {
         return mayBeHeld(asked.level());
     }
 
+    /** Whether the condition of its consistency level is met. */
+    boolean isServed() {
+        return isServed;
+    }
+
     KvRequests.Get asked() {
         return asked;
     }
@@ -61,6 +67,7 @@ final class PipelineGet extends PipelineStep implements ReadAnswer {
 
     @Override
     public void serve(KeyValueMachine state, Standing standing) {
+        isServed = true;
         stream().served(this, state, standing);
     }
 

@@ -50,7 +50,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** The operations that have begun and are not answered, in the order sent. */
     private final ArrayDeque<PipelineStep> begun = new ArrayDeque<>();
 
-    /** The gets that could read now but have no room for their answers, in the order sent. */
+    /**
+     * The gets that have begun and can wait for room, in the order sent. They read in this order,
+     * so no result takes the room that an earlier one needs before both can leave.
+     */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
     private long places;
@@ -169,12 +172,14 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                     case WRITES -> reads == 0;
                     case NONE -> true;
                 };
-        return hasItsTurn && (!next.mayAnswerMuch() || (large < LARGE_MAX && hasRoom()));
+        return hasItsTurn
+                && (!next.mayAnswerMuch() || (large < LARGE_MAX && held.isEmpty() && hasRoom()));
     }
 
     private void begin(PipelineStep step) {
         count(step, 1);
         begun.add(step);
+        if (step instanceof PipelineGet get && get.mayBeHeld()) held.add(get);
         step.takePlace(places++);
         step.begin();
     }
@@ -237,21 +242,22 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      */
     void served(PipelineGet get, KeyValueMachine state, Standing standing) {
         if (isOver) return;
-        boolean isHead = held.peek() == get;
-        if (isHead) isResuming = false;
-        if (get.mayBeHeld() && (!hasRoom() || !(isHead || held.isEmpty()))) {
-            if (!isHead) held.add(get);
+        if (!get.mayBeHeld()) {
+            get.read(state, standing);
             return;
         }
-        if (isHead) held.poll();
-        get.read(state, standing);
-        while (isHead && !held.isEmpty() && hasRoom()) held.poll().read(state, standing);
+        if (held.peek() == get) isResuming = false;
+        while (mayFirstRead()) held.peek().read(state, standing);
     }
 
     private void resume() {
-        if (held.isEmpty() || isResuming || !hasRoom()) return;
+        if (!mayFirstRead()) return;
         isResuming = true;
         held.peek().resume();
+    }
+
+    private boolean mayFirstRead() {
+        return !isResuming && !held.isEmpty() && held.peek().isServed() && hasRoom();
     }
 
     /** A step has its result. */
@@ -261,10 +267,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                 pipelines.memory().requests().giveBack(step.requestBytes());
             return;
         }
-        if (held.peek() == step) {
-            held.poll();
-            isResuming = false;
-        }
+        if (held.peek() == step) isResuming = false;
+        while (!held.isEmpty() && held.peek().isDone()) held.poll();
         count(step, -1);
         results(step.result().getSerializedSize());
         flushLater();

@@ -27,6 +27,7 @@ import io.quorate.v1.RequestContext;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Optional;
 
 /** What streams take of the memory that all calls share, also those whose clients are gone. */
@@ -94,6 +95,20 @@ final class PipelineMemoryTest {
         leave(client);
         turns.failure = Optional.of(new Failure.Overloaded("log"));
         goOn();
+        assertNothingIsHeld();
+    }
+
+    /** As when a linearizable get waits for its round, and eventual ones are served at once. */
+    @Test
+    void laterResultsLeaveRoomForAGetThatIsServedLast() {
+        var client = new PipelineClient(pipelines);
+        client.sends(put());
+        goOn();
+        int gets = 50;
+        client.sends(Collections.nCopies(gets, get()).toArray(PipelineOperation[]::new));
+        Collections.rotate(turns.waiting, -1);
+        goOn();
+        assertEquals(1 + gets, client.results().size());
         assertNothingIsHeld();
     }
 
