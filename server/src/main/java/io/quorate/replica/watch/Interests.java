@@ -4,11 +4,12 @@ import io.quorate.core.Bytes;
 import io.quorate.core.state.KeyEvent;
 import io.quorate.core.state.KeySpan;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Finds the watches that want a change: those of one key in a table, and those of ranges by their
@@ -17,44 +18,77 @@ import java.util.function.Consumer;
  */
 final class Interests {
 
-    private final Map<Bytes, Set<Watcher>> ofKeys = new LinkedHashMap<>();
-    private final Spans<Watcher> ofRanges = new Spans<>();
-    private long looks;
+    private final Index ofAll = new Index();
+    private final Index ofPuts = new Index();
+    private final Index ofDeletes = new Index();
 
     void add(Watcher watcher) {
-        KeySpan span = watcher.interest.span();
-        if (span.isOneKey()) {
-            ofKeys.computeIfAbsent(span.from(), absent -> new LinkedHashSet<>()).add(watcher);
-        } else {
-            ofRanges.add(span, watcher.id, watcher);
-        }
+        indexOf(watcher).add(watcher);
     }
 
     void remove(Watcher watcher) {
-        KeySpan span = watcher.interest.span();
-        if (!span.isOneKey()) {
-            ofRanges.remove(span, watcher.id);
-            return;
-        }
-        Set<Watcher> others = ofKeys.get(span.from());
-        others.remove(watcher);
-        if (others.isEmpty()) ofKeys.remove(span.from());
+        indexOf(watcher).remove(watcher);
     }
 
-    /** Finds all watches that want an event. */
-    void find(KeyEvent event, Consumer<Watcher> found) {
-        Consumer<Watcher> wanting =
-                watcher -> {
-                    looks++;
-                    if (watcher.interest.wants(event)) found.accept(watcher);
-                };
-        Set<Watcher> ofItsKey = ofKeys.get(event.row());
-        if (ofItsKey != null) ofItsKey.forEach(wanting);
-        ofRanges.find(event.row(), wanting);
+    private Index indexOf(Watcher watcher) {
+        return switch (watcher.interest.kinds()) {
+            case ALL -> ofAll;
+            case PUTS -> ofPuts;
+            case DELETES -> ofDeletes;
+        };
+    }
+
+    /** All watches that want an event. */
+    List<Watcher> in(KeyEvent event) {
+        List<Watcher> found = new ArrayList<>();
+        ofAll.find(event.row(), found);
+        (event.isDelete() ? ofDeletes : ofPuts).find(event.row(), found);
+        return found;
     }
 
     /** About how many comparisons all searches have made. This is what apply pays for watches. */
     long work() {
-        return looks + ofRanges.visited();
+        return ofAll.work() + ofPuts.work() + ofDeletes.work();
+    }
+
+    /** The watches of one kind of changes. */
+    private static final class Index {
+
+        private final Map<Bytes, Set<Watcher>> ofKeys = new LinkedHashMap<>();
+        private final Spans<Watcher> ofRanges = new Spans<>();
+        private long looks;
+
+        void add(Watcher watcher) {
+            KeySpan span = watcher.interest.span();
+            if (span.isOneKey()) {
+                ofKeys.computeIfAbsent(span.from(), absent -> new LinkedHashSet<>()).add(watcher);
+            } else {
+                ofRanges.add(span, watcher.id, watcher);
+            }
+        }
+
+        void remove(Watcher watcher) {
+            KeySpan span = watcher.interest.span();
+            if (!span.isOneKey()) {
+                ofRanges.remove(span, watcher.id);
+                return;
+            }
+            Set<Watcher> others = ofKeys.get(span.from());
+            others.remove(watcher);
+            if (others.isEmpty()) ofKeys.remove(span.from());
+        }
+
+        void find(Bytes row, List<Watcher> found) {
+            Set<Watcher> ofItsKey = ofKeys.get(row);
+            if (ofItsKey != null) {
+                looks += ofItsKey.size();
+                found.addAll(ofItsKey);
+            }
+            ofRanges.find(row, found::add);
+        }
+
+        long work() {
+            return looks + ofRanges.visited();
+        }
     }
 }

@@ -41,6 +41,7 @@ public final class WatchHub {
     private final ArrayDeque<Watcher> behind = new ArrayDeque<>();
 
     private long lastId;
+    private int places;
     private long revision;
     private int reading;
     private long nowNanos;
@@ -88,8 +89,8 @@ public final class WatchHub {
         var watcher = new Watcher(++lastId, interest, progressNanos, sink);
         watcher.next = ChangeId.first(first);
         watchers.put(watcher.id, watcher);
-        open.hold(watchers.size());
-        interests.add(watcher);
+        places += watcher.places();
+        open.hold(places);
         marks.add(watcher, nowNanos);
         queue(watcher);
         return Optional.of(watcher.id);
@@ -99,7 +100,7 @@ public final class WatchHub {
         if (isStopping) return Optional.of(new WatchEnd.Stopping());
         if (isCondemned) return Optional.of(new WatchEnd.Unsound());
         if (isLeaderlessForLong()) return Optional.of(new WatchEnd.NoLeader());
-        if (watchers.size() >= open.room()) return Optional.of(new WatchEnd.TooMany());
+        if (places >= open.room()) return Optional.of(new WatchEnd.TooMany());
         long shown = Math.max(state.compactedRevision(), state.jumps().watchableFrom(first));
         return first >= shown
                 ? Optional.empty()
@@ -133,7 +134,7 @@ public final class WatchHub {
         if (!state.keyspaces().lastDeleted().isEmpty()) endDeleted();
         for (KeyEvent event : state.events().all()) {
             recent.add(event);
-            interests.find(event, watcher -> concerns(watcher, event.change()));
+            for (Watcher watcher : interests.in(event)) concerns(watcher, event.change());
         }
         state.events().clear();
         revision = state.revision();
@@ -256,10 +257,10 @@ public final class WatchHub {
     }
 
     private void remove(Watcher watcher) {
-        watcher.waits = Waits.FOR_NOTHING;
+        await(watcher, Waits.FOR_NOTHING);
         watchers.remove(watcher.id);
-        open.hold(watchers.size());
-        interests.remove(watcher);
+        places -= watcher.places();
+        open.hold(places);
         marks.remove(watcher);
         if (!watchers.isEmpty()) return;
         state.events().dismiss();
@@ -267,8 +268,15 @@ public final class WatchHub {
     }
 
     private void queue(Watcher watcher) {
-        watcher.waits = Waits.FOR_ITS_TURN;
+        await(watcher, Waits.FOR_ITS_TURN);
         due.add(watcher);
+    }
+
+    /** Only watches that wait for changes can be found, so a batch pays for each at most once. */
+    private void await(Watcher watcher, Waits what) {
+        if (watcher.waits == Waits.FOR_CHANGES) interests.remove(watcher);
+        watcher.waits = what;
+        if (what == Waits.FOR_CHANGES) interests.add(watcher);
     }
 
     /**
@@ -363,7 +371,7 @@ public final class WatchHub {
     /** Sends the collected events, and determines what the watch waits for next. */
     private void deliver(Watcher watcher, List<KeyEvent> events) {
         if (!events.isEmpty() || watcher.isOwedMark) send(watcher, events);
-        if (watcher.next.revision() > revision) watcher.waits = Waits.FOR_CHANGES;
+        if (watcher.next.revision() > revision) await(watcher, Waits.FOR_CHANGES);
         else queue(watcher);
     }
 
@@ -371,11 +379,6 @@ public final class WatchHub {
         watcher.isOwedMark = false;
         watcher.markDueNanos = nowNanos + watcher.progressNanos;
         watcher.sink.send(new Sending(events, watcher.next.revision() - 1, term, revision));
-    }
-
-    /** The number of watches. */
-    public int watches() {
-        return watchers.size();
     }
 
     /** The size of the ring of recent changes, in bytes. */

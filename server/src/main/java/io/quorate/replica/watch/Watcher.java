@@ -22,6 +22,9 @@ final class Watcher {
         FOR_NOTHING
     }
 
+    /** A watch counts once more against the limit for so many bytes of its bounds. */
+    private static final int BYTES_A_PLACE = 2 << 10;
+
     final long id;
     final Interest interest;
     final long progressNanos;
@@ -33,7 +36,7 @@ final class Watcher {
     /** The first change that the watch has neither got nor skipped, if there is one. */
     ChangeId next;
 
-    Waits waits = Waits.FOR_CHANGES;
+    Waits waits = Waits.FOR_ITS_TURN;
 
     /** Whether the watch should get a message in its turn, even if only to report its position. */
     boolean isOwedMark = true;
@@ -50,5 +53,10 @@ final class Watcher {
         this.keyspace = interest.span().keyspace();
         this.progressNanos = progressNanos;
         this.sink = sink;
+    }
+
+    /** How many of a node's places for watches it takes. */
+    int places() {
+        return 1 + (interest.span().from().size() + interest.span().to().size()) / BYTES_A_PLACE;
     }
 }

@@ -173,7 +173,7 @@ class WatchHubTest {
                     range("idle" + i + "/", "idle" + i + "0"), 0, SELDOM, RecordingSink.endless());
         }
         machine.settle();
-        assertEquals(IDLE, machine.hub.watches());
+        assertEquals(IDLE, machine.hub.size());
         long before = machine.hub.work();
         int changes = 1_000;
         for (int i = 0; i < changes; i++) machine.apply(put("idle" + i + "x", "1"));
@@ -241,7 +241,7 @@ class WatchHubTest {
         assertEquals(deleted, ofA.end());
         assertEquals(deleted, busy.end());
         assertEquals(Optional.empty(), ofB.end());
-        assertEquals(1, machine.hub.watches());
+        assertEquals(1, machine.hub.size());
         var late = RecordingSink.endless();
         machine.hub.open(WatchedMachine.all(2), 0, SELDOM, late);
         machine.settle();
@@ -292,7 +292,7 @@ class WatchHubTest {
         machine.hub.take(new WatchSignal.Closed(1));
         machine.settle();
         assertEquals(List.of(), a.events());
-        assertEquals(0, machine.hub.watches());
+        assertEquals(0, machine.hub.size());
         machine.apply(put("a", "2"));
         RecordingSink again = watch("a", 1);
         machine.settle();

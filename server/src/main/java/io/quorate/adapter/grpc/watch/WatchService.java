@@ -71,7 +71,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                     "a watch begins at from_revision; at_revision is only for reads");
         }
         if (request.getFromRevision() < 0) throw Failures.invalid("from_revision is over 2^63");
-        Interest valid = interest(request, Keyspaces.DEFAULT);
+        var _ = interest(request, Keyspaces.DEFAULT); // refuses wrong keys and filters at once
         var stream =
                 new WatchStream(
                         (ServerCallStreamObserver<WatchResponse>) responses,
@@ -79,7 +79,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                         headers,
                         failures,
                         hub,
-                        keyspace -> valid.in(span(request, keyspace)),
+                        keyspace -> interest(request, keyspace),
                         request.getFromRevision(),
                         TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
                         answers,

@@ -1,0 +1,47 @@
+package io.quorate.replica.watch;
+
+import static io.quorate.replica.watch.WatchedMachine.put;
+import static io.quorate.replica.watch.WatchedMachine.range;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.state.Interest;
+import io.quorate.core.state.KeySpan;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.stream.IntStream;
+
+/** What watches cost a member, in work and in memory. */
+final class WatchCostTest {
+
+    private static final long SELDOM = 3_600_000_000_000L;
+    private static final int MANY = 1_000;
+
+    private final WatchedMachine machine = new WatchedMachine(WatchLimits.defaults());
+
+    @ParameterizedTest
+    @EnumSource
+    void aBatchPaysForEachWatchOfItsKeysOnce(Interest.Kinds kinds) {
+        var all = new Interest(range("k", "l").span(), kinds, Interest.Previous.LEFT_OUT);
+        for (int i = 0; i < MANY; i++) machine.hub.open(all, 0, SELDOM, RecordingSink.endless());
+        machine.settle();
+        machine.apply(
+                IntStream.range(0, MANY).mapToObj(i -> put("k" + i, "")).toArray(Command[]::new));
+        assertTrue(machine.hub.work() <= 2 * MANY, () -> machine.hub.work() + " comparisons");
+    }
+
+    /** A row has two bytes for each zero of its key, and a watch two such rows. */
+    @Test
+    void aWatchOfALongKeyTakesSeveralPlaces() {
+        var longest = Interest.inAll(KeySpan.ofKey(1, Bytes.wrap(new byte[8 << 10])));
+        int open = 0;
+        while (machine.hub.open(longest, 0, SELDOM, RecordingSink.endless()).isPresent()) open++;
+        assertEquals(Math.ceilDiv(WatchLimits.defaults().watchesMax(), 17), open);
+    }
+}
