@@ -51,7 +51,7 @@ public final class Limits {
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
-     * How many bytes of versions one entry may end and read, not counting the first version. Apply
+     * How many bytes of versions one entry may end and read, unless it is a single version. Apply
      * depends on it, so it must never change.
      */
     public static final int ENTRY_BYTES_MAX = 2 << 20;

@@ -25,15 +25,8 @@ final class Budget {
     private Optional<Objection> objection = Optional.empty();
 
     void begin(Rules rules) {
-        begin(rules, Limits.ENTRY_KEYS_MAX);
-    }
-
-    /**
-     * @param ofKeys how many keys the entry may look at
-     */
-    void begin(Rules rules, int ofKeys) {
         boolean isOfVersion1 = rules == Rules.OF_VERSION_1;
-        keysMax = ofKeys;
+        keysMax = Limits.ENTRY_KEYS_MAX;
         keys = 0;
         readMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_READ_BYTES_MAX;
         read = 0;
@@ -42,6 +35,15 @@ final class Budget {
         bytes = 0;
         versions = 0;
         objection = Optional.empty();
+    }
+
+    /** Lowers the number of keys that the entry may look at, with those that it has looked at. */
+    void narrow(int ofKeys) {
+        keysMax = ofKeys;
+    }
+
+    boolean hasKeysLeft() {
+        return keys < keysMax;
     }
 
     /** The limit that was exceeded; empty if none was. */

@@ -108,19 +108,22 @@ final class Execution {
     Outcome end(long lease, Rules ofEntry, StoreBatch batch) {
         draft.begin();
         budget.begin(ofEntry);
-        long[] count = {0};
-        boolean all;
+        Attached keys;
         try (var attached = new StoredAttachments(views)) {
-            all = release(attached, lease, count);
+            keys = keysOf(attached, lease);
         }
+        long count = release(lease, keys);
         long revision = draft.revision();
         draft.commitDropped();
         draft.commit(batch);
-        if (all) leases.remove(lease);
-        return new Outcome.Deleted(revision, count[0]);
+        if (keys.areAll()) leases.remove(lease);
+        return new Outcome.Deleted(revision, count);
     }
 
-    /** Ends due leases as one change, as many as one entry may. */
+    /**
+     * Ends due leases as one change, as many as one entry may. The first one has the budget of a
+     * revoke. A later one ends whole or waits for the next entry.
+     */
     void endDue(long now, Rules ofEntry, StoreBatch batch) {
         if (ofEntry == Rules.OF_VERSION_1) {
             leases.due(now).ifPresent(lease -> end(lease, ofEntry, batch));
@@ -129,44 +132,56 @@ final class Execution {
         Optional<Long> next = leases.mostUrgent(now);
         if (next.isEmpty()) return;
         draft.begin();
-        budget.begin(ofEntry, Limits.DUE_KEYS_MAX);
+        budget.begin(ofEntry);
         try (var attached = new StoredAttachments(views)) {
-            while (next.isPresent()
-                    && budget.look()
-                    && release(attached, next.get(), new long[1])) {
+            for (boolean isFirst = true; next.isPresent(); isFirst = false) {
+                Attached keys = keysOf(attached, next.get());
+                if (keys.areAll() || isFirst) release(next.get(), keys);
+                if (!keys.areAll()) break;
                 leases.remove(next.get());
-                next = leases.mostUrgent(now);
+                budget.narrow(Limits.DUE_KEYS_MAX);
+                next =
+                        budget.look() && budget.hasKeysLeft()
+                                ? leases.mostUrgent(now)
+                                : Optional.empty();
             }
         }
         draft.commitDropped();
         draft.commit(batch);
     }
 
-    /**
-     * Removes the keys that are attached to a lease. If some are left, it stays as an ended one.
-     *
-     * @param count adds the number of removed keys that clients could see
-     * @return whether no key is left
-     */
-    private boolean release(StoredAttachments attached, long lease, long[] count) {
-        boolean[] all = {true};
+    /** Keys of a lease, as rows in LATEST with their versions, as far as the budget goes. */
+    private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean areAll) {}
+
+    private Attached keysOf(StoredAttachments attached, long lease) {
+        List<Map.Entry<Bytes, VersionRow>> rows = new ArrayList<>();
         leases.visit(
                 attached,
                 lease,
                 row -> {
                     VersionRow live = draft.live(row).orElseThrow();
-                    all[0] = budget.look() && budget.end(row, live);
-                    if (!all[0]) return false;
-                    if (!keyspaces.isLive(Rows.keyspace(row))) {
-                        draft.drop(row, live);
-                        return true;
-                    }
-                    draft.delete(row, live);
-                    count[0]++;
-                    return true;
+                    return budget.look() && budget.end(row, live) && rows.add(Map.entry(row, live));
                 });
-        if (!all[0]) leases.end(lease);
-        return all[0];
+        return new Attached(rows, budget.objection().isEmpty());
+    }
+
+    /**
+     * Removes keys of a lease. If some are left, it stays as an ended one.
+     *
+     * @return the number of removed keys that clients could see
+     */
+    private long release(long lease, Attached keys) {
+        long count = 0;
+        for (var key : keys.rows()) {
+            if (keyspaces.isLive(Rows.keyspace(key.getKey()))) {
+                draft.delete(key.getKey(), key.getValue());
+                count++;
+            } else {
+                draft.drop(key.getKey(), key.getValue());
+            }
+        }
+        if (!keys.areAll()) leases.end(lease);
+        return count;
     }
 
     /** Checks the lock's key in the state that all earlier entries have left. */

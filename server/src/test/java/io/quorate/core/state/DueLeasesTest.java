@@ -18,6 +18,8 @@ import io.quorate.core.store.MeteredStore;
 import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -94,10 +96,30 @@ class DueLeasesTest {
         assertEquals(1 + Limits.DUE_KEYS_MAX / 2, machine.leases().size());
     }
 
+    /** The budget of an entry ends in the middle of a lease, or the first one alone exceeds it. */
+    @ParameterizedTest
+    @CsvSource({"286, 6", "2, 3000"})
+    void loseAllTheirKeysAtOneRevision(int leases, int keys) {
+        List<Command> commands = new ArrayList<>();
+        for (int lease = 1; lease <= leases; lease++) {
+            commands.add(new Command.GrantLease(lease, TTL));
+            for (int key = 0; key < keys; key++) commands.add(under(lease + "/" + key, lease));
+        }
+        apply(commands);
+        apply(new Command.EndDue(TTL));
+        assertEquals(1, machine.leases().size());
+        for (int lease = 1; lease <= leases; lease++) {
+            for (int key = 0; key < keys; key++) {
+                assertEquals(
+                        lease == leases, machine.get(1, Bytes.utf8(lease + "/" + key)).isPresent());
+            }
+        }
+    }
+
     /** Nor for one that began to end and has more keys than an entry removes. */
     @Test
     void thatHoldMuchEndBesideOthers() {
-        int keys = 3 * Limits.DUE_KEYS_MAX;
+        int keys = 3 * Limits.ENTRY_KEYS_MAX;
         apply(new Command.GrantLease(1, TTL));
         apply(IntStream.range(0, keys).mapToObj(i -> under("k" + i, 1)).toList());
         apply(new Command.GrantLease(LOCK, 2 * TTL), under("lock", LOCK));
