@@ -19,10 +19,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A member alone on a disk that its own writes fill. Needs root, to mount one. */
 @Timeout(300)
@@ -36,6 +38,8 @@ class FullDiskTest {
             Pattern.compile("### Make room\n.*?```sh\n(.*?)```", Pattern.DOTALL);
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
+
+    private static final int OLD_KEYS = 30;
 
     @TempDir private Path directory;
     private Path volume;
@@ -83,6 +87,8 @@ class FullDiskTest {
             var commands = COMMANDS.matcher(Files.readString(PAGE));
             assertTrue(commands.find());
             assertTrue(runs(settings(server) + commands.group(1)));
+            long keptMib = done - OLD_KEYS;
+            server.await("smaller", () -> Math.abs(tableMib() - keptMib) < OLD_KEYS / 4);
             server.await("taking writes", () -> isDone(server, caller, put(0)));
         }
     }
@@ -112,6 +118,18 @@ class FullDiskTest {
         }
     }
 
+    /** The size of the store's table files, which may go while they are counted. */
+    private long tableMib() {
+        try (Stream<Path> files = Files.walk(volume)) {
+            return files.filter(file -> file.toString().endsWith(".sst"))
+                            .mapToLong(file -> file.toFile().length())
+                            .sum()
+                    >> 20;
+        } catch (IOException | UncheckedIOException gone) {
+            return Long.MAX_VALUE;
+        }
+    }
+
     private static boolean isDone(ServerProcess server, Crowd caller, Message request) {
         long before = caller.done();
         call(server, caller, request);
@@ -123,7 +141,7 @@ class FullDiskTest {
     }
 
     private static ByteString key(long number) {
-        return ByteString.copyFromUtf8((number == 0 ? "old/" : "large/") + number);
+        return ByteString.copyFromUtf8((number <= OLD_KEYS ? "old/" : "large/") + number);
     }
 
     private static Message put(long number) {

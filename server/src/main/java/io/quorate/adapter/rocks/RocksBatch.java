@@ -40,6 +40,8 @@ final class RocksBatch implements StoreBatch {
     private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
+    private boolean deletesKeys;
+    private Bytes changesRemovedBelow = Bytes.EMPTY;
 
     /**
      * A batch for families with these ids, by {@link Family#ordinal}.
@@ -68,6 +70,7 @@ final class RocksBatch implements StoreBatch {
     public void delete(Family family, Bytes key) {
         makeRoom((long) RECORD_BYTES_MAX + key.size());
         begin(FAMILY_DELETION, family);
+        deletesKeys |= family == Family.LATEST;
         writeSize(key.size());
         write(key);
     }
@@ -76,6 +79,7 @@ final class RocksBatch implements StoreBatch {
     public void deleteRange(Family family, Bytes from, Bytes to) {
         makeRoom((long) RECORD_BYTES_MAX + from.size() + to.size());
         begin(FAMILY_RANGE_DELETION, family);
+        if (family == Family.CHANGES) changesRemovedBelow = Bytes.wrap(to.toArray());
         writeSize(from.size());
         write(from);
         writeSize(to.size());
@@ -88,6 +92,18 @@ final class RocksBatch implements StoreBatch {
         buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
+        deletesKeys = false;
+        changesRemovedBelow = Bytes.EMPTY;
+    }
+
+    /** Whether it removes rows of LATEST. */
+    boolean deletesKeys() {
+        return deletesKeys;
+    }
+
+    /** The end of the range of CHANGES that it removes, or no bytes. History goes oldest first. */
+    Bytes changesRemovedBelow() {
+        return changesRemovedBelow;
     }
 
     /** The batch in RocksDB's form. */

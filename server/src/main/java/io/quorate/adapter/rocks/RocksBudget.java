@@ -8,10 +8,12 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Holds all stores of a node to one set of {@link RocksLimits}. They share one cache, the memory
@@ -29,12 +31,24 @@ public final class RocksBudget {
     /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
     private static final double FILLING_PART = 0.75;
 
+    /** After tidying, its thread rests so many times as long. */
+    private static final int RESTS_A_TIDYING = 9;
+
     private final RocksLimits limits;
     private final OpenFiles files;
     private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
     private final Executor thread;
+    private final Set<RocksStore> untidy = ConcurrentHashMap.newKeySet();
+    private final Executor tidier =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    5,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name("tidying").daemon().factory());
     private int looks;
 
     /** Exists while a store uses it. */
@@ -109,9 +123,22 @@ public final class RocksBudget {
         thread.execute(this::look);
     }
 
+    /** Has a store {@link Tidying tidied}. Never waits. */
+    void tidySoon(RocksStore store) {
+        if (untidy.add(store)) tidier.execute(() -> tidy(store));
+    }
+
+    private void tidy(RocksStore store) {
+        untidy.remove(store);
+        long begun = System.nanoTime();
+        store.tidy();
+        LockSupport.parkNanos(RESTS_A_TIDYING * (System.nanoTime() - begun));
+    }
+
     private void look() {
         if (stores.size() > 1) flushFullest();
         if (++looks % LOOKS_A_FILL != 0) return;
+        stores.forEach(this::tidySoon);
         files.count();
         files.divide();
     }

@@ -52,6 +52,7 @@ public final class RocksStore implements Store {
     private final ColumnFamilyHandle[] handles;
     private final int[] familyIds;
     private final StoreListener listener;
+    private final Tidying tidying;
     private final WriteOptions writeOptions =
             new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final ReadOptions readOptions = new ReadOptions();
@@ -71,6 +72,7 @@ public final class RocksStore implements Store {
         this.tuning = tuning;
         this.handles = handles;
         this.listener = listener;
+        this.tidying = new Tidying(db, handles);
         this.familyIds = Arrays.stream(handles).mapToInt(ColumnFamilyHandle::getID).toArray();
     }
 
@@ -121,6 +123,7 @@ public final class RocksStore implements Store {
             long begun = System.nanoTime();
             db.write(writeOptions, rows);
             listener.wrote(System.nanoTime() - begun);
+            if (tidying.isDueAfter((RocksBatch) batch)) tuning.budget().tidySoon(this);
             tuning.budget().wrote(serialized.length);
             return true;
         } catch (RocksDBException failure) {
@@ -179,6 +182,7 @@ public final class RocksStore implements Store {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             db.flush(flushOptions, List.of(handles));
             checkpoint.createCheckpoint(directory.toString());
+            tuning.budget().tidySoon(this);
             return true;
         } catch (RocksDBException failure) {
             if (isNoSpace(failure)) return false;
@@ -245,6 +249,10 @@ public final class RocksStore implements Store {
         try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             return attempt(() -> db.flush(options, List.of(handles)));
         }
+    }
+
+    void tidy() {
+        attempt(tidying::tidy);
     }
 
     /** Returns whether that worked. */
@@ -315,7 +323,9 @@ public final class RocksStore implements Store {
 
     @Override
     public void close() {
+        tidying.cancel();
         if (!leases.close()) return;
+        tidying.close();
         tuning.budget().closed(this);
         views.forEach(RocksView::release);
         for (ColumnFamilyHandle handle : handles) handle.close();

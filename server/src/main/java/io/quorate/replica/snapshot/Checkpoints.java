@@ -61,6 +61,13 @@ final class Checkpoints {
             return Optional.empty();
         }
         List<SnapshotFile> files = files(disk.directory(name));
+        if (files.size() > Manifest.FILES_MAX) {
+            throw new IOException(
+                    "the store has "
+                            + files.size()
+                            + " files, and a snapshot at most "
+                            + Manifest.FILES_MAX);
+        }
         StateKind.Summary state;
         try (Store copy = stores.openToRead(name)) {
             state = kind.summary(copy);

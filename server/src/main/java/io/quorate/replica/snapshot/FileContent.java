@@ -14,11 +14,6 @@ final class FileContent {
 
     private FileContent() {}
 
-    /** Whether a file with this name exists. */
-    static boolean isThere(Disk disk, String name) throws IOException {
-        return disk.list().stream().anyMatch(found -> found.isFile() && found.name().equals(name));
-    }
-
     /** The hash of a file's content. */
     static Bytes hash(DiskFile file) throws IOException {
         var hash = new ContentHash();

@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A snapshot that is being received, in its own directory. A complete, checked and durable file is
@@ -22,27 +24,38 @@ final class Incoming {
 
     private final Disk directory;
     private final Manifest manifest;
+    private final Bytes id;
     private final Map<String, DiskFile> parts = new TreeMap<>();
+
+    /** The files in the directory, so that it is listed only once. */
+    private final Set<String> there = new TreeSet<>();
 
     /** Opens the directory, and deletes files that the snapshot does not need. */
     Incoming(Disk directory, Manifest manifest) throws IOException {
         this.directory = directory;
         this.manifest = manifest;
+        this.id = manifest.id();
         Map<String, Long> wanted = new TreeMap<>();
         for (SnapshotFile file : manifest.files()) wanted.put(name(file), file.bytes());
-        for (Disk.Name found : directory.list()) {
-            if (!isWanted(found.name(), wanted)) directory.delete(found.name());
+        List<Disk.Name> all = directory.list();
+        all.stream().filter(Disk.Name::isFile).forEach(found -> there.add(found.name()));
+        for (Disk.Name found : all) {
+            if (!isWanted(found.name(), wanted)) delete(found.name());
         }
         for (SnapshotFile file : manifest.files()) {
             if (file.bytes() == 0) complete(file);
         }
     }
 
+    private void delete(String name) throws IOException {
+        directory.delete(name);
+        there.remove(name);
+    }
+
     private boolean isWanted(String found, Map<String, Long> wanted) throws IOException {
         if (!found.endsWith(PART)) return wanted.containsKey(found);
         Long bytes = wanted.get(found.substring(0, found.length() - PART.length()));
-        boolean isWhole =
-                FileContent.isThere(directory, found.substring(0, found.length() - PART.length()));
+        boolean isWhole = there.contains(found.substring(0, found.length() - PART.length()));
         if (bytes == null || isWhole) return false;
         try (DiskFile part = directory.open(found)) {
             return part.size() < bytes;
@@ -59,6 +72,10 @@ final class Incoming {
         return name.endsWith(PART) || name.length() == 2 * ContentHash.BYTES;
     }
 
+    Bytes id() {
+        return id;
+    }
+
     Manifest manifest() {
         return manifest;
     }
@@ -71,19 +88,18 @@ final class Incoming {
     }
 
     private long held(SnapshotFile file) throws IOException {
-        if (FileContent.isThere(directory, name(file))) return file.bytes();
+        if (there.contains(name(file))) return file.bytes();
         String part = name(file) + PART;
-        return parts.containsKey(part) || FileContent.isThere(directory, part)
-                ? part(file).size()
-                : 0;
+        return there.contains(part) ? part(file).size() : 0;
     }
 
     private DiskFile part(SnapshotFile file) throws IOException {
         String name = name(file) + PART;
         DiskFile open = parts.get(name);
         if (open != null) return open;
-        boolean isThere = FileContent.isThere(directory, name);
+        boolean isThere = there.contains(name);
         DiskFile part = isThere ? directory.open(name) : directory.create(name, 0);
+        there.add(name);
         parts.put(name, part);
         return part;
     }
@@ -108,24 +124,26 @@ final class Incoming {
 
     /** Names a complete file by its hash, or deletes it if its content is wrong. */
     private boolean complete(SnapshotFile file) throws IOException {
-        if (FileContent.isThere(directory, name(file))) return true;
+        if (there.contains(name(file))) return true;
         String name = name(file) + PART;
         try (DiskFile part = part(file)) {
             parts.remove(name);
             if (!FileContent.hash(part).equals(file.hash())) {
-                directory.delete(name);
+                delete(name);
                 return false;
             }
             part.force();
         }
         directory.rename(name, name(file));
+        there.remove(name);
+        there.add(name(file));
         return true;
     }
 
     /** Whether all files have arrived. */
-    boolean isComplete() throws IOException {
+    boolean isComplete() {
         for (SnapshotFile file : manifest.files()) {
-            if (!FileContent.isThere(directory, name(file))) return false;
+            if (!there.contains(name(file))) return false;
         }
         return true;
     }

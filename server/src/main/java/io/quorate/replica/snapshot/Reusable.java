@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Finds files of an incoming snapshot that the live state already has. Two states of one group
@@ -25,7 +27,7 @@ final class Reusable {
     /** Looks for the files that a directory lacks. */
     Reusable(Disk coming, Manifest manifest) throws IOException {
         this.coming = coming;
-        List<String> there = coming.list().stream().map(Disk.Name::name).toList();
+        Set<String> there = new TreeSet<>(coming.list().stream().map(Disk.Name::name).toList());
         if (there.contains(UNREAD)) coming.delete(UNREAD);
         for (SnapshotFile file : manifest.files()) {
             if (file.bytes() > 0 && !there.contains(Incoming.name(file))) lacking.add(file);

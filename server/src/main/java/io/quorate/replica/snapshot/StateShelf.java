@@ -186,7 +186,7 @@ public final class StateShelf implements AutoCloseable {
 
     private Incoming coming(Bytes snapshot) {
         InvariantViolation.require(
-                incoming.isPresent() && incoming.get().manifest().id().equals(snapshot),
+                incoming.isPresent() && incoming.get().id().equals(snapshot),
                 "snapshot %s does not come here",
                 snapshot);
         return incoming.get();

@@ -42,6 +42,7 @@ public final class MemoryStates implements StateDisk, Stores {
     private final Map<String, MemoryDisk> deletions = new TreeMap<>();
     private final Map<String, MemoryStore> stores = new TreeMap<>();
     private long operations;
+    private long listings;
     private long cutAt = Long.MAX_VALUE;
     private boolean isFull;
 
@@ -59,6 +60,10 @@ public final class MemoryStates implements StateDisk, Stores {
     /** How many operations have changed something, or made it durable. */
     public long operations() {
         return operations;
+    }
+
+    long listings() {
+        return listings;
     }
 
     /** The power goes right after the operation of this number, counted from the first. */
@@ -152,7 +157,8 @@ public final class MemoryStates implements StateDisk, Stores {
     @Override
     public boolean share(String directory, String file, String with, String name)
             throws IOException {
-        if (isFull || !FileContent.isThere(directories.get(directory), file)) return false;
+        if (isFull || !directories.get(directory).list().contains(new Disk.Name(file, true)))
+            return false;
         byte[] content = directories.get(directory).platter(file).clone();
         try (DiskFile shared = directories.get(with).create(name, 0)) {
             shared.write(0, ByteBuffer.wrap(content));
@@ -257,6 +263,7 @@ public final class MemoryStates implements StateDisk, Stores {
 
         @Override
         public List<Name> list() {
+            listings++;
             List<Name> names = new ArrayList<>(disk.list());
             if (isRoot) directories.keySet().forEach(name -> names.add(new Name(name, false)));
             names.sort((a, b) -> a.name().compareTo(b.name()));

@@ -296,7 +296,9 @@ public abstract class StatesContract {
             to.retire();
             Disk live = states("to").disk().directory(StateNames.state(2));
             for (SnapshotFile file : manifest.files()) {
-                assertFalse(FileContent.isThere(live, Incoming.name(file)), file::toString);
+                assertFalse(
+                        live.list().contains(new Disk.Name(Incoming.name(file), true)),
+                        file::toString);
             }
         }
     }

@@ -1,0 +1,130 @@
+package io.quorate.adapter.rocks;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.Family;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+import org.rocksdb.SstFileMetaData;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The compactions of one store that RocksDB does not begin by itself. It compacts only while it is
+ * written to, so an idle store would keep the space of removed rows. And it never merges the files
+ * of CHANGES, which do not overlap, so each flush would leave one more. One thread at a time
+ * tidies.
+ */
+final class Tidying implements AutoCloseable {
+
+    /** Less removed history is not worth a flush. */
+    private static final long REMOVED_BYTES_MIN = 16 << 20;
+
+    /** LATEST is written anew only for removed history of this part of its size. */
+    private static final int PARTS_OF_LATEST = 4;
+
+    /** Half of the size of the files that a compaction makes. */
+    private static final long SMALL_FILE_BYTES_MAX = 32 << 20;
+
+    static final int SMALL_FILES_MAX = 128;
+    private static final int MERGED_FILES = 64;
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle changes;
+    private final ColumnFamilyHandle latest;
+    private final CompactRangeOptions options =
+            new CompactRangeOptions()
+                    .setExclusiveManualCompaction(false)
+                    .setBottommostLevelCompaction(
+                            CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+
+    private volatile Bytes removedBelow = Bytes.EMPTY;
+
+    /** Nobody knows what was deleted before the store was opened. */
+    private volatile boolean hasDeletedKeys = true;
+
+    private long reclaimedBytes;
+
+    Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
+        this.db = db;
+        this.changes = handles[Family.CHANGES.ordinal()];
+        this.latest = handles[Family.LATEST.ordinal()];
+        // RocksDB makes the flag at its first use, and must have it before a compaction begins.
+        options.setCanceled(false);
+    }
+
+    /** Notes what a written batch has removed. Returns whether there may be space to give back. */
+    boolean isDueAfter(RocksBatch batch) {
+        if (batch.deletesKeys()) hasDeletedKeys = true;
+        if (batch.changesRemovedBelow().isEmpty()) return false;
+        removedBelow = batch.changesRemovedBelow();
+        return true;
+    }
+
+    /** Does what is worth doing now. Waits for the disk. */
+    void tidy() throws RocksDBException {
+        reclaim(removedBelow.toArray());
+        while (mergeSmallFiles()) {}
+    }
+
+    /** A deleted value is in both families: as a removed change, and below its key's tombstone. */
+    private void reclaim(byte[] below) throws RocksDBException {
+        long bytes = below.length == 0 ? 0 : bytesOfChanges(below);
+        if (bytes < REMOVED_BYTES_MIN) return;
+        db.compactRange(changes, null, below, options);
+        reclaimedBytes += bytes;
+        long ofLatest = db.getLongProperty(latest, "rocksdb.live-sst-files-size");
+        if (!hasDeletedKeys || reclaimedBytes < ofLatest / PARTS_OF_LATEST) return;
+        hasDeletedKeys = false;
+        reclaimedBytes = 0;
+        db.compactRange(latest, null, null, options);
+    }
+
+    private long bytesOfChanges(byte[] below) {
+        try (var from = new Slice(new byte[0]);
+                var to = new Slice(below)) {
+            return db.getApproximateSizes(
+                            changes,
+                            List.of(new Range(from, to)),
+                            SizeApproximationFlag.INCLUDE_FILES,
+                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+        }
+    }
+
+    /** Merges the oldest small files if there are too many. Returns whether that left fewer. */
+    private boolean mergeSmallFiles() throws RocksDBException {
+        List<SstFileMetaData> small = smallFiles();
+        if (small.size() <= SMALL_FILES_MAX) return false;
+        db.compactRange(
+                changes,
+                small.getFirst().smallestKey(),
+                small.get(MERGED_FILES - 1).largestKey(),
+                options);
+        return smallFiles().size() < small.size();
+    }
+
+    private List<SstFileMetaData> smallFiles() {
+        return db.getColumnFamilyMetaData(changes).levels().stream()
+                .flatMap(level -> level.files().stream())
+                .filter(file -> file.size() <= SMALL_FILE_BYTES_MAX)
+                .sorted(Comparator.comparing(SstFileMetaData::smallestKey, Arrays::compareUnsigned))
+                .toList();
+    }
+
+    /** Breaks the work off, so that the store can close. Any thread may call it. */
+    synchronized void cancel() {
+        if (options.isOwningHandle()) options.setCanceled(true);
+    }
+
+    @Override
+    public synchronized void close() {
+        options.close();
+    }
+}

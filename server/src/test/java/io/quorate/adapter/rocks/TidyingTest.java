@@ -1,0 +1,91 @@
+package io.quorate.adapter.rocks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class TidyingTest {
+
+    private static final Bytes MIB = Bytes.wrap(new byte[1 << 20]);
+    private static final int VALUES = 24;
+
+    @TempDir private Path directory;
+    private RocksStore store;
+
+    @BeforeEach
+    void open() throws IOException {
+        store = RocksStore.open(directory);
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.utf8("%04d".formatted(number));
+    }
+
+    private void write(Consumer<StoreBatch> rows) {
+        StoreBatch batch = store.batch();
+        rows.accept(batch);
+        while (!store.write(batch)) store.flush();
+    }
+
+    @Test
+    void anIdleStoreGivesBackTheSpaceOfDeletedKeysAndTheirHistory() {
+        for (int i = 0; i < VALUES; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(Family.LATEST, key, MIB));
+            write(batch -> batch.put(Family.CHANGES, key, MIB));
+        }
+        store.flush();
+        write(
+                batch -> {
+                    for (int i = 1; i < VALUES; i++) batch.delete(Family.LATEST, key(i));
+                    batch.deleteRange(Family.CHANGES, key(0), key(VALUES - 1));
+                });
+        while (store.bytes() > 3 << 20) LockSupport.parkNanos(10_000_000);
+        assertEquals(Optional.of(MIB), store.get(Family.LATEST, key(0)));
+        assertEquals(Optional.of(MIB), store.get(Family.CHANGES, key(VALUES - 1)));
+    }
+
+    @Test
+    void theFilesOfManyFlushesAreMerged() throws IOException {
+        int flushes = Tidying.SMALL_FILES_MAX + 20;
+        for (int i = 0; i < flushes; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(Family.CHANGES, key, key));
+            store.flush();
+        }
+        assertTrue(tableFiles() > Tidying.SMALL_FILES_MAX, "RocksDB merges none by itself");
+        store.tidy();
+        assertTrue(tableFiles() < Tidying.SMALL_FILES_MAX);
+        for (int i = 0; i < flushes; i++)
+            assertEquals(Optional.of(key(i)), store.get(Family.CHANGES, key(i)));
+    }
+
+    private long tableFiles() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".sst")).count();
+        }
+    }
+}
