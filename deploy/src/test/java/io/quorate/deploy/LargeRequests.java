@@ -42,6 +42,11 @@ final class LargeRequests {
         };
     }
 
+    static Ask largestPut(RandomGenerator random) {
+        var put = PutRequest.newBuilder().setKey(key(random)).setValue(VALUE);
+        return new Ask(KvGrpc.getPutMethod(), List.of(put.build()));
+    }
+
     private static ByteString key(RandomGenerator random) {
         return FIRST.concat(ByteString.copyFromUtf8("" + random.nextInt(KEYS)));
     }

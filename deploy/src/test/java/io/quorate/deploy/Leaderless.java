@@ -1,56 +1,64 @@
 package io.quorate.deploy;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Looks who leads all the time, and takes down the longest time in which nobody did. */
-final class Leaderless implements AutoCloseable {
+/**
+ * Reads from the members' logs for how long group 1 had no leader that a majority knew. Asking the
+ * members would also measure the stalls of the busy process that asks.
+ */
+final class Leaderless {
 
-    private static final long LOOK_MILLIS = 100;
+    private static final Pattern LEADER =
+            Pattern.compile("(?m)^(\\S+Z) INFO .*NodeEvents leader=(\\S+) term=\\d+$");
 
-    private final List<Pages> members;
-    private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Thread looking = new Thread(this::look, "who leads");
-    private volatile long longestNanos;
+    private record Change(Instant at, KvdProcess node, boolean knowsLeader) {}
 
-    /** Takes the pages of all members, one of which leads now. */
-    Leaderless(List<String> httpAddresses) {
-        members = httpAddresses.stream().map(Pages::new).toList();
-        looking.start();
-    }
+    private Leaderless() {}
 
-    private void look() {
-        long lastNanos = System.nanoTime();
-        do {
-            boolean isLed = members.stream().anyMatch(Pages::leads);
-            long nowNanos = System.nanoTime();
-            longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
-            if (isLed) lastNanos = nowNanos;
-        } while (!isStopped());
-    }
-
-    private boolean isStopped() {
-        try {
-            return stopped.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError("nobody interrupts this", interrupted);
+    /** The longest such time since the first election, up to now. */
+    static Duration longest(List<KvdProcess> nodes) {
+        List<Change> changes =
+                nodes.stream()
+                        .flatMap(Leaderless::changes)
+                        .sorted(Comparator.comparing(Change::at))
+                        .toList();
+        Set<KvdProcess> knowing = new HashSet<>();
+        Optional<Instant> lost = Optional.empty();
+        Duration longest = Duration.ZERO;
+        for (Change change : changes) {
+            boolean wasLed = knowing.size() > nodes.size() / 2;
+            if (change.knowsLeader()) knowing.add(change.node());
+            else knowing.remove(change.node());
+            longest = longer(longest, lost, change.at());
+            if (knowing.size() > nodes.size() / 2) lost = Optional.empty();
+            else if (wasLed) lost = Optional.of(change.at());
         }
+        if (changes.isEmpty()) throw new AssertionError("the logs name no leader");
+        return longer(longest, lost, Instant.now());
     }
 
-    Duration longest() {
-        return Duration.ofNanos(longestNanos);
+    private static Duration longer(Duration longest, Optional<Instant> lost, Instant until) {
+        return lost.map(since -> Duration.between(since, until))
+                .filter(gap -> gap.compareTo(longest) > 0)
+                .orElse(longest);
     }
 
-    @Override
-    public void close() {
-        stopped.countDown();
-        try {
-            looking.join();
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError("nobody interrupts this", interrupted);
-        }
-        members.forEach(Pages::close);
+    private static Stream<Change> changes(KvdProcess node) {
+        return LEADER.matcher(node.log())
+                .results()
+                .map(
+                        line ->
+                                new Change(
+                                        Instant.parse(line.group(1)),
+                                        node,
+                                        !line.group(2).equals("none")));
     }
 }

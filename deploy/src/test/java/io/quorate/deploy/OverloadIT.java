@@ -25,7 +25,11 @@ class OverloadIT {
     private static final Duration LEADERLESS_MAX =
             Duration.ofSeconds(Integer.getInteger("quorate.overload.leaderless", 3_600));
 
-    private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
+    /** Puts of 1 MiB that one member gets at the same moment. It has room for 48. */
+    private static final int SURGE = Integer.getInteger("quorate.overload.surge", 200);
+
+    private static final Duration SURGE_PERIOD =
+            Duration.ofSeconds(Math.min(60, TIME.toSeconds() / 2));
 
     @Test
     void membersLiveThroughMoreThanTheyCanTake() {
@@ -34,26 +38,27 @@ class OverloadIT {
         System.out.println("overload: " + replay);
         try (var cluster = LocalCluster.started("overload", 3)) {
             cluster.awaitLeader();
-            List<String> pages = cluster.nodes().stream().map(KvdProcess::httpAddress).toList();
-            try (var leaderless = new Leaderless(pages);
-                    var callers = new RandomCalls(cluster.endpoints(), new Random(seed), CLIENTS)) {
+            try (var callers = new RandomCalls(cluster.endpoints(), new Random(seed), CLIENTS)) {
                 long ends = System.nanoTime() + TIME.toNanos();
-                long reported = System.nanoTime();
-                while (System.nanoTime() - ends < 0) {
-                    if (System.nanoTime() - reported > REPORT_PERIOD.toNanos()) {
-                        reported = System.nanoTime();
-                        report(callers, leaderless);
-                    }
+                long surges = System.nanoTime() + SURGE_PERIOD.toNanos();
+                for (int turn = 0; System.nanoTime() - ends < 0; ) {
                     callers.begin(1_000);
+                    if (System.nanoTime() - surges > 0) {
+                        surges += SURGE_PERIOD.toNanos();
+                        report(callers, cluster);
+                        callers.surge(cluster.nodes().get(turn++ % 3).clientAddress(), SURGE);
+                    }
                     assertEquals(List.of(), callers.untyped(), replay);
                     for (KvdProcess node : cluster.nodes()) {
                         assertTrue(node.isAlive(), () -> node.id() + " ended: " + node.log());
                     }
                 }
                 callers.awaitEnds();
-                report(callers, leaderless);
+                assertEquals(List.of(), callers.untyped(), replay);
+                report(callers, cluster);
                 assertTrue(callers.done() > 0, "some are done");
-                assertTrue(leaderless.longest().compareTo(LEADERLESS_MAX) < 0, replay);
+                assertTrue(
+                        Leaderless.longest(cluster.nodes()).compareTo(LEADERLESS_MAX) < 0, replay);
             }
             cluster.nodes().forEach(KvdProcess::awaitRest);
             // Some of the calls have set limits of the default keyspace.
@@ -63,7 +68,8 @@ class OverloadIT {
         }
     }
 
-    private static void report(RandomCalls callers, Leaderless leaderless) {
-        System.out.println(callers.tally() + ", without a leader " + leaderless.longest());
+    private static void report(RandomCalls callers, LocalCluster cluster) {
+        System.out.println(
+                callers.tally() + ", without a leader " + Leaderless.longest(cluster.nodes()));
     }
 }

@@ -9,7 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.KeyspaceResponse;
@@ -34,7 +33,7 @@ final class RandomCalls implements AutoCloseable {
     /** Calls that each of many clients has under way, as long as there is room for their bytes. */
     private static final int CALLS_A_CLIENT = 20;
 
-    /** What requests that are under way may take of this process. */
+    /** What requests that are under way may take of this process, apart from a surge. */
     private static final int KIB_MAX = 300 << 10;
 
     private static final int LAST_MAX = 40;
@@ -44,8 +43,11 @@ final class RandomCalls implements AutoCloseable {
     /** Calls that wait or watch end by this. */
     private static final long DEADLINE_MS = 3_000;
 
+    /** Long enough for a member to read or refuse all puts of a surge. */
+    private static final long SURGE_DEADLINE_MS = 60_000;
+
     private final List<MethodDescriptor<?, ?>> methods = ServedMethods.all();
-    private final List<ManagedChannel> channels;
+    private final Connections connections;
     private final RandomGenerator random;
     private final RandomMessages messages;
     private final int callsMax;
@@ -73,15 +75,7 @@ final class RandomCalls implements AutoCloseable {
         this.messages = new RandomMessages(random);
         this.callsMax = callsMax;
         this.room = new Semaphore(callsMax);
-        this.channels =
-                addresses.stream()
-                        .<ManagedChannel>map(
-                                to ->
-                                        NettyChannelBuilder.forTarget(to)
-                                                .usePlaintext()
-                                                .directExecutor()
-                                                .build())
-                        .toList();
+        this.connections = new Connections(addresses);
     }
 
     private static List<String> each(List<String> endpoints, int clients) {
@@ -112,6 +106,21 @@ final class RandomCalls implements AutoCloseable {
         }
     }
 
+    /** The clients of one member send it so many puts of 1 MiB, all at the same moment. */
+    void surge(String member, int puts) {
+        List<ManagedChannel> clients = connections.to(member);
+        room.acquireUninterruptibly(puts);
+        made += puts;
+        connections.atOnce(
+                () -> {
+                    for (int i = 0; i < puts; i++) {
+                        Ask ask = LargeRequests.largestPut(random);
+                        var listener = new Listener(ask, 0);
+                        send(clients.get(i % clients.size()), listener, SURGE_DEADLINE_MS, 1);
+                    }
+                });
+    }
+
     /** Waits until no call is under way. */
     void awaitEnds() {
         room.acquireUninterruptibly(callsMax);
@@ -130,17 +139,17 @@ final class RandomCalls implements AutoCloseable {
         kib.acquireUninterruptibly(ask.kibibytes());
         room.acquireUninterruptibly();
         made++;
-        call(ask.method(), ask, deadlineMs, answers);
+        send(connections.any(random), new Listener(ask, ask.kibibytes()), deadlineMs, answers);
     }
 
     @SuppressWarnings("unchecked") // what is asked is of the method's type
-    private <Q, R> void call(MethodDescriptor<Q, R> method, Ask ask, long deadlineMs, int answers) {
+    private void send(ManagedChannel to, Listener listener, long deadlineMs, int answers) {
+        Ask ask = listener.ask;
         var options = CallOptions.DEFAULT.withDeadlineAfter(deadlineMs, TimeUnit.MILLISECONDS);
-        ManagedChannel to = channels.get(random.nextInt(channels.size()));
-        ClientCall<Q, R> call = to.newCall(method, options);
-        call.start(new Listener<>(ask), headers(ask));
+        var call = (ClientCall<Message, Message>) to.newCall(ask.method(), options);
+        call.start(listener, headers(ask));
         if (answers > 0) call.request(answers);
-        for (Message request : ask.requests()) call.sendMessage((Q) request);
+        ask.requests().forEach(call::sendMessage);
         call.halfClose();
     }
 
@@ -203,8 +212,8 @@ final class RandomCalls implements AutoCloseable {
         return List.copyOf(untyped);
     }
 
-    private synchronized void answered(Object answer) {
-        messages.remember((Message) answer);
+    private synchronized void answered(Message answer) {
+        messages.remember(answer);
         if (answer instanceof KeyspaceResponse about) {
             routes.put(about.getKeyspace().getName(), Math.max(1, about.getKeyspace().getGroup()));
         }
@@ -242,25 +251,27 @@ final class RandomCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
+        connections.close();
     }
 
-    private final class Listener<R> extends ClientCall.Listener<R> {
+    private final class Listener extends ClientCall.Listener<Message> {
 
         private final Ask ask;
+        private final int kibTaken;
 
-        Listener(Ask ask) {
+        Listener(Ask ask, int kibTaken) {
             this.ask = ask;
+            this.kibTaken = kibTaken;
         }
 
         @Override
-        public void onMessage(R answer) {
+        public void onMessage(Message answer) {
             answered(answer);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            kib.release(ask.kibibytes());
+            kib.release(kibTaken);
             ended(ask, status, trailers);
         }
     }
