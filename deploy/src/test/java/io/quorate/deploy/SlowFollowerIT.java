@@ -14,6 +14,7 @@ import java.time.Duration;
  */
 class SlowFollowerIT {
 
+    private static final String INSTALLS = "quorate_snapshot_install_duration_seconds_count";
     private static final Duration INSTALL_DEADLINE = Duration.ofSeconds(120);
 
     /** Some times what stores gather in memory and journals keep, by the flags below. */
@@ -56,11 +57,12 @@ class SlowFollowerIT {
             cluster.start(leader);
             writer.awaitAcknowledged(200);
             writer.p99SinceAsked();
+            boolean wasInstalled = late.log().contains("snapshot installed from");
             cluster.start(late);
             late.await(
                     INSTALL_DEADLINE,
                     "has installed a snapshot",
-                    () -> late.log().contains("snapshot installed from"));
+                    () -> wasInstalled || late.metric(INSTALLS) >= 1);
             Duration during = writer.p99SinceAsked();
             System.out.printf(
                     "p99 of a write: %d ms before, %d ms while a snapshot was sent and installed%n",

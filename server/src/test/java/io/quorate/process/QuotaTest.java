@@ -41,6 +41,7 @@ class QuotaTest {
                 trials.awaitFailure();
                 assertFalse(server.log().contains("stopping"), "a restart without room");
                 assertEquals(1, server.metric(DISK_FULL));
+                assertAllAreRead(client, Consistency.EVENTUAL);
                 assertAllAreRead(client, Consistency.LINEARIZABLE);
             }
             server.await("taking writes again", () -> write(client).isEmpty());
