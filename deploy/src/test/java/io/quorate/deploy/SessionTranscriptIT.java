@@ -24,8 +24,8 @@ class SessionTranscriptIT {
 
     private static final Path PAGE = Path.of("../docs/sessions.md");
 
-    /** Far more than an answer takes, also where a machine has much else to do. */
-    private static final String TIMEOUT = "20s";
+    /** Far more than an answer takes in a test that runs alone. Three commands wait it out. */
+    private static final String TIMEOUT = "7s";
 
     /** What is another in each run: ids, and the terms that elections take. */
     private static final List<Pattern> VARYING =
