@@ -7,7 +7,9 @@ import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -16,30 +18,28 @@ import java.util.Locale;
 final class Json {
 
     private final StringBuilder text = new StringBuilder();
+
+    /** The brackets that will end what is open, the innermost first. */
+    private final Deque<Character> ends = new ArrayDeque<>();
+
     private boolean first = true;
 
     /** Begins an object that is a list's element, or the whole. */
     Json object() {
         separate();
-        text.append('{');
-        first = true;
-        return this;
+        return begin('{', '}');
     }
 
     /** Begins an object under a name. */
     Json object(String name) {
         name(name);
-        text.append('{');
-        first = true;
-        return this;
+        return begin('{', '}');
     }
 
     /** Begins a list under a name. */
     Json list(String name) {
         name(name);
-        text.append('[');
-        first = true;
-        return this;
+        return begin('[', ']');
     }
 
     /** A text that is a list's element. */
@@ -51,14 +51,26 @@ final class Json {
 
     /** Ends the innermost object. */
     Json end() {
-        text.append('}');
-        first = false;
-        return this;
+        return end('}');
     }
 
     /** Ends the innermost list. */
     Json endList() {
-        text.append(']');
+        return end(']');
+    }
+
+    private Json begin(char bracket, char end) {
+        text.append(bracket);
+        ends.push(end);
+        first = true;
+        return this;
+    }
+
+    private Json end(char bracket) {
+        if (ends.isEmpty() || ends.pop() != bracket) {
+            throw new IllegalStateException(bracket + " does not end what is open");
+        }
+        text.append(bracket);
         first = false;
         return this;
     }

@@ -199,7 +199,7 @@ final class SnapshotCommand extends Subcommand {
             json.list("groups");
             groups.forEach(
                     (number, part) -> fields(json.object().field("group", number), part).end());
-            json.end();
+            json.endList();
         }
         return json.end().toString();
     }

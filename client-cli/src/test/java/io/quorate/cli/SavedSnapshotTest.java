@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -60,6 +61,18 @@ class SavedSnapshotTest {
         assertEquals(CONTENT.length, snapshot.bytes());
         assertEquals("CURRENT", snapshot.files().getFirst().name());
         assertEquals(Set.of(1, 2, 7), check(saved(2, 3, 7)).keySet());
+    }
+
+    @Test
+    void severalGroupsAreAListInJson() throws IOException {
+        Ran ran = Ran.with(Map.of(), saved(2), "snapshot", "status", "-", "-o", "json");
+        String expected =
+                """
+                {"file":"-","revision":50,"term":3,"index":70,"bytes":18,"files":2,"groups":[\
+                {"group":1,"revision":50,"term":3,"index":70,"bytes":9,"files":1},\
+                {"group":2,"revision":50,"term":3,"index":70,"bytes":9,"files":1}]}
+                """;
+        assertEquals(expected, ran.out(), ran.err());
     }
 
     static Stream<byte[]> files() throws IOException {
