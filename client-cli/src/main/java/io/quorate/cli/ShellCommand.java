@@ -25,7 +25,7 @@ import java.util.concurrent.Callable;
             "Leave out 'kvctl' before each command. Options before 'shell' are defaults for all",
             "commands. Put words with spaces in '...' or \"...\"; '#' begins a comment. In $'...',",
             "\\n, \\r, \\t, \\', \\\\ and \\xNN are escapes. The exit code is that of the last",
-            "command.",
+            "command. A script that is interrupted ends with 4 if it has run some lines.",
             "",
             "On a terminal, Tab completes commands and options, Ctrl-C interrupts a command, and",
             "Ctrl-D or 'exit' ends the shell. 'kvctl' alone on a terminal also starts the shell.",
@@ -76,11 +76,27 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
     private int script(Shell shell) throws IOException {
         var script = new ShellScript(kvctl.streams().in(), kvctl.interruption());
         int code = shell.run(script);
+        if (kvctl.interruption().hasHappened()) return interrupted(script.line(), code);
         if (exitOnFailure && code != ExitCode.DONE) {
             String where = "kvctl shell: line " + script.line() + " ended with exit code " + code;
             kvctl.streams().err().println(where + "; the lines after it were not run.");
         }
         return code;
+    }
+
+    /**
+     * An interrupted script is not done. It has changed nothing only if no line came before the
+     * interrupted one.
+     *
+     * @param lines how many were begun
+     * @param code of the last command
+     */
+    private int interrupted(int lines, int code) {
+        String skipped = lines == 0 ? "no line" : "no line after line " + lines;
+        kvctl.streams().err().println("kvctl shell: interrupted; " + skipped + " was run.");
+        if (code != ExitCode.DONE && code != Interruption.EXIT_CODE) return code;
+        int ended = code == ExitCode.DONE ? lines : lines - 1;
+        return ended == 0 ? Interruption.EXIT_CODE : ExitCode.OUTCOME_UNKNOWN;
     }
 
     private int typed(Shell shell) throws IOException {

@@ -30,7 +30,8 @@ final class ShellScript implements Shell.Lines {
     public Optional<String> next() throws IOException {
         if (interruption.hasHappened()) return Optional.empty();
         String next = in.readLine();
-        if (next == null) return Optional.empty();
+        // The interruption may have come during the wait for the line.
+        if (next == null || interruption.hasHappened()) return Optional.empty();
         byte[] bytes = next.getBytes(EACH_BYTE);
         return Optional.of(Arguments.string(line++ == 0 ? SavedText.withoutMark(bytes) : bytes));
     }

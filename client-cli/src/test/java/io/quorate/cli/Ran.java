@@ -4,6 +4,7 @@ import io.quorate.fake.FakeMember;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,6 +31,11 @@ record Ran(int code, byte[] outBytes, String err) {
     }
 
     static Ran until(Interruption end, Map<String, String> environment, byte[] in, String... args) {
+        return until(end, environment, new ByteArrayInputStream(in), args);
+    }
+
+    static Ran until(
+            Interruption end, Map<String, String> environment, InputStream in, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
         Streams streams = streams(environment, in, out, err, false);
@@ -40,36 +46,37 @@ record Ran(int code, byte[] outBytes, String err) {
     static Ran onTerminal(Map<String, String> environment, String... args) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
-        int code = Kvctl.run(args, streams(environment, new byte[0], out, err, true));
+        int code =
+                Kvctl.run(
+                        args, streams(environment, InputStream.nullInputStream(), out, err, true));
         return new Ran(code, out.toByteArray(), err.toString());
     }
 
     static Ran into(OutputStream out, String... args) {
         var err = new StringWriter();
-        int code = Kvctl.run(args, streams(Map.of(), new byte[0], out, err, false));
+        int code =
+                Kvctl.run(args, streams(Map.of(), InputStream.nullInputStream(), out, err, false));
         return new Ran(code, new byte[0], err.toString());
     }
 
     /** Streams that nobody reads. */
     static Streams streams() {
         return streams(
-                Map.of(), new byte[0], OutputStream.nullOutputStream(), new StringWriter(), false);
+                Map.of(),
+                InputStream.nullInputStream(),
+                OutputStream.nullOutputStream(),
+                new StringWriter(),
+                false);
     }
 
     private static Streams streams(
             Map<String, String> environment,
-            byte[] in,
+            InputStream in,
             OutputStream out,
             StringWriter err,
             boolean terminal) {
         return new Streams(
-                new ByteArrayInputStream(in),
-                out,
-                new PrintWriter(err),
-                terminal,
-                terminal,
-                terminal,
-                environment);
+                in, out, new PrintWriter(err), terminal, terminal, terminal, environment);
     }
 
     String out() {

@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -230,5 +231,43 @@ final class ShellTest {
         assertEquals(Optional.of("first"), script.next());
         interruption.interrupt();
         assertEquals(Optional.empty(), script.next());
+    }
+
+    /** Runs a script that is interrupted when the shell asks for its second part. */
+    private Ran interrupted(String before, String after, String... args) {
+        var interruption = new Interruption();
+        var rest =
+                new ByteArrayInputStream(after.getBytes(StandardCharsets.UTF_8)) {
+                    @Override
+                    public synchronized int read(byte[] into, int from, int length) {
+                        interruption.interrupt();
+                        return super.read(into, from, length);
+                    }
+                };
+        var first = new ByteArrayInputStream(before.getBytes(StandardCharsets.UTF_8));
+        var environment = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
+        return Ran.until(interruption, environment, new SequenceInputStream(first, rest), args);
+    }
+
+    @Test
+    void aScriptThatIsInterruptedBetweenTwoLinesSaysHowFarItCame() {
+        Ran ran = interrupted("put a 1\n", "put b 2\n", "shell", "--exit-on-failure");
+        assertEquals(4, ran.code(), ran.err());
+        assertEquals("kvctl shell: interrupted; no line after line 1 was run.\n", ran.err());
+        assertEquals(1, cluster.keyCount());
+    }
+
+    /** Ctrl-C also ends the program that writes the script, which looks like the script's end. */
+    @Test
+    void anInterruptedScriptIsNotDoneAtTheEndOfItsInput() {
+        assertEquals(4, interrupted("put a 1\n", "", "shell").code());
+    }
+
+    @Test
+    void aScriptThatIsInterruptedBeforeItsFirstLineHasChangedNothing() {
+        Ran ran = interrupted("", "put b 2\n", "shell");
+        assertEquals(130, ran.code(), ran.err());
+        assertEquals("kvctl shell: interrupted; no line was run.\n", ran.err());
+        assertEquals(0, cluster.member(1).asked());
     }
 }
