@@ -60,9 +60,9 @@ final class TxnText {
                             statement,
                             "'" + first + "' comes too late: the order is if, then, else");
                 }
-                last = section;
                 from = 1;
             }
+            last = section;
             if (from == statement.size()) continue;
             switch (section) {
                 case IF -> compares.add(compare(statement, from));

@@ -68,6 +68,17 @@ class TxnTextTest {
         assertEquals(Txn.when(), TxnText.read(" \n# nothing\n;;"));
     }
 
+    /** The first put would depend on a compare that stands after it. */
+    @Test
+    void refusesACompareAfterAnOperation() throws TxnText.Unreadable {
+        unreadable(
+                "line 1: 'if' comes too late: the order is if, then, else",
+                "put audit x; if absent(owner) then put owner me");
+        assertEquals(
+                Txn.when().then(Txn.put(A, B), Txn.put(B, A)),
+                TxnText.read("put a b; then put b a"));
+    }
+
     @Test
     void attachesWhatIsPutToALease() throws TxnText.Unreadable {
         assertEquals(Txn.when().then(Txn.put(A, B, 17)), TxnText.read("put --lease 17 a b"));
