@@ -160,14 +160,10 @@ final class BenchCommand extends Subcommand {
             return switch (verb) {
                 case put -> measure(target.puts(), streams);
                 case get -> {
-                    boolean isLoaded = noLoad || load(target, streams).isPresent();
-                    yield isLoaded ? measure(target.gets(), streams) : ExitCode.UNREACHABLE;
+                    int code = noLoad ? ExitCode.DONE : load(target, streams);
+                    yield code == ExitCode.DONE ? measure(target.gets(), streams) : code;
                 }
-                case load -> {
-                    Optional<Report> report = load(target, streams);
-                    if (report.isPresent()) print(report.get(), streams);
-                    yield report.isPresent() ? ExitCode.DONE : ExitCode.UNREACHABLE;
-                }
+                case load -> load(target, streams);
             };
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -187,22 +183,24 @@ final class BenchCommand extends Subcommand {
         throw usage(option + " must be " + min + " to " + max + ", not " + value);
     }
 
-    /** Puts every key once. If that fails, says why on standard error and returns nothing. */
-    private Optional<Report> load(KvTarget target, Streams streams)
-            throws IOException, InterruptedException {
+    /** Puts every key once. Returns the exit code, and says on standard error what failed. */
+    private int load(KvTarget target, Streams streams) throws IOException, InterruptedException {
         int loaders = pipeline ? LOAD_CLIENTS_PIPELINED : LOAD_CLIENTS;
         var loading = new ClosedLoop(target.puts(), Math.min(loaders, keys), keys);
         Report report;
         try (var _ = Progress.show(streams, "loading", loading::soFar)) {
             report = loading.once();
         }
-        if (report.errorCount() == 0) return Optional.of(report);
+        if (report.errorCount() == 0) {
+            if (verb == Verb.load) print(report, streams);
+            return ExitCode.DONE;
+        }
         streams.err()
                 .println(
                         "kvctl bench: some keys could not be stored, so nothing was measured: "
                                 + report.errors()
                                 + ". See 'kvctl status'.");
-        return Optional.empty();
+        return KvTarget.mayHaveStored(report) ? ExitCode.OUTCOME_UNKNOWN : ExitCode.UNREACHABLE;
     }
 
     private int measure(Target target, Streams streams) throws IOException, InterruptedException {

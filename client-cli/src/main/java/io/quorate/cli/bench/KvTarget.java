@@ -5,6 +5,7 @@ import io.quorate.client.Completion;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Siblings;
+import io.quorate.client.core.Outcome;
 
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -89,6 +90,13 @@ public final class KvTarget {
                 }
             }
         };
+    }
+
+    /** Whether any of the {@link #puts} that a report counts may have taken effect. */
+    public static boolean mayHaveStored(Report puts) {
+        return puts.latencies().getTotalCount() > 0
+                || puts.errors().keySet().stream()
+                        .anyMatch(kind -> !kind.startsWith(Outcome.NOT_DONE + " "));
     }
 
     /** Reads the key of each number, at the client's level. */
