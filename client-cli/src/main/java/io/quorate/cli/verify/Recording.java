@@ -13,6 +13,7 @@ final class Recording {
     private final HistoryRecorder recorder = new HistoryRecorder();
     private final long startNanos = System.nanoTime();
     private final AtomicLong size = new AtomicLong();
+    private final AtomicLong ranges = new AtomicLong();
 
     /** Records that a client begins an operation outside any session, and returns its id. */
     int begin(int client, Invocation invocation) {
@@ -22,6 +23,7 @@ final class Recording {
     /** Records that a client begins an operation, and returns its id. */
     int begin(int client, long session, long sequence, Invocation invocation) {
         size.incrementAndGet();
+        if (invocation instanceof Invocation.Range) ranges.incrementAndGet();
         return recorder.invoked(sinceStart(), client, session, sequence, invocation);
     }
 
@@ -34,6 +36,11 @@ final class Recording {
     /** How many operations have begun. */
     long size() {
         return size.get();
+    }
+
+    /** How many of them are ranges. */
+    long ranges() {
+        return ranges.get();
     }
 
     History history() {

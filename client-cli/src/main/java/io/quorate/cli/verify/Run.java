@@ -30,6 +30,12 @@ public final class Run {
     /** By default a run ends after this many operations: about 200 MiB of history. */
     public static final int OPERATIONS_MAX = 400_000;
 
+    /**
+     * A run also ends when its ranges cover this many keys for each operation that it may have. A
+     * key takes about 300 bytes in the history and the search, and half of that if it is absent.
+     */
+    private static final long PAIRS_PER_OPERATION = 4;
+
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
 
@@ -47,7 +53,8 @@ public final class Run {
      *
      * @param addresses of the members
      * @param prefix of every key; no other keys begin with it
-     * @param operationsMax the run ends early after about this many
+     * @param operationsMax the run ends early after about this many, or sooner if its ranges are
+     *     large
      */
     public record Settings(
             List<String> addresses,
@@ -214,6 +221,8 @@ public final class Run {
     private boolean goesOn(long end) {
         if (System.nanoTime() - end >= 0 || stopped.getCount() == 0) return false;
         if (recording.size() >= settings.operationsMax()) isFull = true;
+        long pairs = recording.ranges() * settings.keys();
+        if (pairs >= PAIRS_PER_OPERATION * settings.operationsMax()) isFull = true;
         return !isFull;
     }
 
@@ -273,7 +282,7 @@ public final class Run {
         return hasWritten ? Optional.empty() : Optional.of("no write was acknowledged");
     }
 
-    /** Whether the clients stopped before the time was over, at the most operations of a run. */
+    /** Whether the clients stopped before the time was over, because the history was full. */
     public boolean isFull() {
         return isFull;
     }

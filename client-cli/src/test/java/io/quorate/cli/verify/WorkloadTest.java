@@ -15,6 +15,7 @@ import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeCluster;
 import io.quorate.v1.ErrorReason;
 import io.quorate.verify.History;
+import io.quorate.verify.Invocation;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -117,5 +118,26 @@ final class WorkloadTest {
             assertTrue(last.get().number() >= 3);
             assertTrue(last.get().earlierOperations() >= 40);
         }
+    }
+
+    /** 500 operations allow 2,000 pairs, and each range may show 200. */
+    @Test
+    void rangesOverManyKeysFillAHistorySooner() throws InterruptedException {
+        var settings =
+                new Run.Settings(
+                        cluster.addresses(),
+                        "p/",
+                        1,
+                        200,
+                        Duration.ofHours(1),
+                        Model.ALL,
+                        1,
+                        Load.NORMAL,
+                        500);
+        var run = new Run(client, settings);
+        History ofClient = run.run().only(each -> each.client() == 0);
+        assertTrue(run.isFull());
+        assertEquals(
+                10, ofClient.only(each -> each.invocation() instanceof Invocation.Range).size());
     }
 }
