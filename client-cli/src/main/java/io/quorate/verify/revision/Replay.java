@@ -27,6 +27,10 @@ final class Replay {
     private final List<Anomaly> anomalies;
     private final Set<String> doubtful = new TreeSet<>();
     private final Rows rows = new Rows();
+
+    /** The rows without the writes whose revision the replay has only guessed. */
+    private final Rows certain = new Rows();
+
     private final Map<String, List<Operation>> unplaced = new HashMap<>();
     private final Map<Integer, Long> floors = new HashMap<>();
     private final Map<String, Long> changed = new HashMap<>();
@@ -108,7 +112,7 @@ final class Replay {
         if (!unplaced.isEmpty()) placeUnknownAppends(operation, step, answer, upTo);
         if (!explains(operation, step, answer)
                 && !isExplainedByUnknowns(operation, step, answer, upTo)
-                && !isDoubtful(step)) {
+                && !isDoubtful(operation, step, answer, upTo)) {
             anomalies.add(
                     new Anomaly(
                             "unexplained reply",
@@ -123,9 +127,13 @@ final class Replay {
 
     /**
      * The outcomes of unknown conditional puts can depend on each other in ways that a single pass
-     * cannot resolve. A search decides such a key.
+     * cannot resolve. A search decides such a key. It skips weak reads, so a read that no order can
+     * explain is never left to it.
      */
-    private boolean isDoubtful(Invocation step) {
+    private boolean isDoubtful(Operation operation, Invocation step, Response answer, long upTo) {
+        if (step instanceof Invocation.Get get && !mayShow(operation, get, answer, upTo)) {
+            return false;
+        }
         String key = step.onlyKey().orElse("");
         boolean hasUnknownConditions =
                 placement.unplaced().stream()
@@ -136,6 +144,33 @@ final class Replay {
                                                 && putIf.key().equals(key));
         if (hasUnknownConditions) doubtful.add(key);
         return hasUnknownConditions;
+    }
+
+    /** A key holds what its last placed write left, or what an unplaced write left after that. */
+    private boolean mayShow(Operation operation, Invocation.Get get, Response answer, long upTo) {
+        if (certain.explains(get, answer, 0, 0)) return true;
+        for (Operation unknown : placement.unplaced()) {
+            for (Invocation write : Steps.of(unknown.invocation())) {
+                if (leaves(write, get, answer) && canPrecede(unknown, operation, get.key(), upTo)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean leaves(Invocation write, Invocation.Get get, Response answer) {
+        if (!write.onlyKey().equals(get.onlyKey())) return false;
+        return switch (write) {
+            case Invocation.Put put -> shows(answer, put.value());
+            case Invocation.PutIf putIf -> shows(answer, putIf.value());
+            case Invocation.Delete delete -> answer instanceof Response.Absent;
+            default -> false;
+        };
+    }
+
+    private static boolean shows(Response answer, String value) {
+        return answer instanceof Response.Found found && found.value().equals(value);
     }
 
     /** The keys that the replay could neither explain nor prove wrong. */
@@ -150,6 +185,7 @@ final class Replay {
 
     private void apply(Invocation step, long revision) {
         rows.apply(step, revision);
+        certain.apply(step, revision);
         if (!step.isRead()) step.onlyKey().ifPresent(key -> changed.put(key, revision));
     }
 
@@ -262,7 +298,7 @@ final class Replay {
             boolean isExplained =
                     explains(operation, get, shown.getValue())
                             || isExplainedByUnknowns(operation, get, shown.getValue(), upTo)
-                            || isDoubtful(get);
+                            || isDoubtful(operation, get, shown.getValue(), upTo);
             if (!isExplained) return false;
         }
         return true;
