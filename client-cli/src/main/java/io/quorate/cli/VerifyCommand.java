@@ -11,6 +11,7 @@ import io.quorate.client.KvException;
 import io.quorate.client.Transport;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
+import io.quorate.verify.WholeLines;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,9 +19,12 @@ import picocli.CommandLine.Option;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -254,7 +258,7 @@ final class VerifyCommand extends InKeyspace {
     }
 
     private int judge(Path file, Streams streams) throws IOException {
-        History seen = saved(file);
+        History seen = saved(file, streams);
         List<Finding> findings;
         try {
             findings = Finding.of(seen, model);
@@ -287,10 +291,14 @@ final class VerifyCommand extends InKeyspace {
         return report.verdicts().exitCode();
     }
 
-    private History saved(Path file) throws IOException {
+    private History saved(Path file, Streams streams) throws IOException {
         FileProblem.checkIsNoDirectory(file);
-        try (BufferedReader in = Files.newBufferedReader(file)) {
-            return HistoryText.read(in);
+        try (InputStream in = Files.newInputStream(file)) {
+            var lines = new WholeLines(in);
+            var text = new InputStreamReader(lines, StandardCharsets.UTF_8.newDecoder());
+            History seen = HistoryText.read(new BufferedReader(text));
+            lines.leftOut().ifPresent(line -> tellCut(line, streams));
+            return seen;
         } catch (NoSuchFileException gone) {
             throw usage("there is no file " + file);
         } catch (IllegalArgumentException mangled) {
@@ -301,6 +309,11 @@ final class VerifyCommand extends InKeyspace {
             }
             throw usage(file + " is not a history: it is not text");
         }
+    }
+
+    private static void tellCut(int line, Streams streams) {
+        String why = "it has no line end, so it may be cut. If it is whole, add one.";
+        streams.err().println("kvctl verify: line " + line + " is not checked: " + why);
     }
 
     /** Creates the file before the work begins, so that a wrong path fails at once. */

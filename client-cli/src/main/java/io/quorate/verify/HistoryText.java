@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * A history as text. The first line names the format, and each other line is one event, in order.
  * An operation without an end has an unknown outcome, so a file that was cut short is still a
- * history.
+ * history, up to its last whole line.
  *
  * <pre>
  * quorate-history 1
@@ -83,7 +83,7 @@ public final class HistoryText {
     }
 
     /**
-     * Reads a history.
+     * Reads a history. Read a file that may be cut inside a line through {@link WholeLines}.
      *
      * @throws IllegalArgumentException if the text is not a history; the message names the line
      * @throws UncheckedIOException if the source fails

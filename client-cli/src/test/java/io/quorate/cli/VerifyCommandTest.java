@@ -9,6 +9,8 @@ import io.quorate.fake.FakeCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,6 +132,25 @@ final class VerifyCommandTest {
         List<String> excerpt = excerpt(sessions, "session guarantees: monotonic reads");
         assertEquals(4, excerpt.size(), sessions.out());
         assertEquals(0, verify("--check", file.toString(), "--model", "linearizable").code());
+    }
+
+    /** The whole line ends with "found a 12". */
+    @ParameterizedTest
+    @ValueSource(strings = {"e 1 40 ok 12 fou", "e 1 40 ok 12 found a 1"})
+    void aLineThatWasCutIsLeftOutAndNamed(String cut) throws IOException {
+        String whole =
+                """
+                quorate-history 1
+                i 0 0 0 0 10 put r/0 a
+                e 0 20 ok 12 stored
+                i 1 0 0 0 30 get r/0 linearizable
+                """;
+        Path file = Files.writeString(directory.resolve("cut"), whole + cut);
+        Ran ran = verify("--check", file.toString());
+        assertEquals(0, ran.code(), ran.err() + ran.out());
+        assertTrue(ran.err().startsWith("kvctl verify: line 5 is not checked"), ran.err());
+        Files.writeString(file, whole + "e 1 40 ok 12 found a 12\n");
+        assertEquals("", verify("--check", file.toString()).err());
     }
 
     @Test

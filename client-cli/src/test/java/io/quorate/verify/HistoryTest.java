@@ -14,8 +14,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.InputStreamReader;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** What is recorded is what happened, and what is read back is what was written. */
 class HistoryTest {
@@ -145,6 +149,27 @@ class HistoryTest {
         List<Operation> operations = read(text).operations();
         assertEquals(new Outcome.Ok(new Response.Stored(), 1), operations.getFirst().outcome());
         assertTrue(operations.getLast().isUnknown());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n"})
+    void aFileMayBeCutAtAnyByte(String end) {
+        List<String> lines =
+                List.of("i 0 1 0 0 5 put k \u6f22", "e 0 6 ok 12 stored", "i 1 1 0 0 7 delete key");
+        String whole = "quorate-history 1" + end;
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i) + end;
+            byte[] bytes = (whole + line).getBytes(StandardCharsets.UTF_8);
+            int from = whole.getBytes(StandardCharsets.UTF_8).length;
+            for (int length = from; length < bytes.length; length++) {
+                var cut = new WholeLines(new ByteArrayInputStream(bytes, 0, length));
+                var text = new InputStreamReader(cut, StandardCharsets.UTF_8.newDecoder());
+                assertEquals(read(whole), HistoryText.read(new BufferedReader(text)));
+                var leftOut = length == from ? OptionalInt.empty() : OptionalInt.of(i + 2);
+                assertEquals(leftOut, cut.leftOut());
+            }
+            whole += line;
+        }
     }
 
     @ParameterizedTest
