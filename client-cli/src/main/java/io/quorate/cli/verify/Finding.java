@@ -31,11 +31,22 @@ public record Finding(String checker, Verdict verdict) {
      * @throws IllegalArgumentException if a checker cannot judge the history
      */
     public static List<Finding> of(History history, Model model) {
+        return of(history, model, Linearizability.STEPS_MAX_DEFAULT);
+    }
+
+    /** The same with another limit for the search of each key. */
+    static List<Finding> of(History history, Model model, long stepsMax) {
         List<Finding> findings = new ArrayList<>();
+        Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            findings.add(new Finding("linearizability", Linearizability.check(history)));
+            // Only revisions that are right may narrow the search.
+            Verdict verdict =
+                    byRevisions.holds()
+                            ? Linearizability.check(history, stepsMax, RevisionOrder::places)
+                            : Linearizability.check(history, stepsMax);
+            findings.add(new Finding("linearizability", verdict));
         }
-        findings.add(new Finding("order of revisions", RevisionOrder.check(history)));
+        findings.add(new Finding("order of revisions", byRevisions));
         if (model.includesLinearizability()) {
             findings.add(new Finding("list-append cycles", ListAppend.check(history)));
         }
