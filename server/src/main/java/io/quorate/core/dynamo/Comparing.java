@@ -26,7 +26,10 @@ final class Comparing {
     /** All that each peer has reported since it last joined. */
     private final Map<NodeId, Dots> vouched = new TreeMap<>();
 
-    /** For how many beats each member has owed an answer. A pause of this process is one beat. */
+    /**
+     * For how many beats each member has owed an answer. A pause of this process is one beat. Until
+     * the ring is forced nobody is asked or heard, so nobody owes one.
+     */
     private final Map<NodeId, Integer> silence = new TreeMap<>();
 
     Comparing(Site site) {
@@ -68,7 +71,7 @@ final class Comparing {
             if (!agrees(peer)) asked.add(peer);
         }
         for (NodeId member : asked) {
-            silence.merge(member, 1, Integer::sum);
+            if (site.hasForcedRing()) silence.merge(member, 1, Integer::sum);
             ask(member);
         }
     }

@@ -35,6 +35,21 @@ class RingChangesTest extends RingScene {
     }
 
     @Test
+    void aLeaverThatWasNotAskedIsNotGivenUp() {
+        begin(3, new RingSettings(2, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
+        lose(Message.Merge.class, Message.Missing.class, Message.Walked.class);
+        put(a, 1, "milk");
+        settle();
+        b.isJournalStalled = true;
+        cluster.members.remove(a.id);
+        cluster.announce();
+        settle();
+        b.isJournalStalled = false;
+        assertAllComeTo("milk");
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+    }
+
+    @Test
     void aNewcomerCountsOnlyWhenItHasMetEveryOldQuorum() {
         cluster.cutOff(c);
         put(a, 2, "milk");
