@@ -25,6 +25,18 @@ final class Advertised {
                             + ". Set --client-listen or --advertise-client to an address that they"
                             + " reach");
         }
+        if (config.isJoining()
+                && config.addresses().peerListen().isWildcard()
+                && isLoopback(peer)) {
+            warnings.add(
+                    "OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
+                            + " interfaces, but tells members to dial "
+                            + peer
+                            + ", which is their own machine, and clients to dial "
+                            + client
+                            + ". Set --advertise-peer (KVD_ADVERTISE_PEER) to this node's address"
+                            + " in 'kvctl member add'");
+        }
         for (HostPort each : List.of(client, peer)) {
             if (!Address.isFit(each.toString())) {
                 warnings.add(

@@ -80,8 +80,8 @@ enum Setting {
             "HOST:PORT",
             derived(),
             "The address that the other members dial, if a forwarded port makes it differ from"
-                    + " --peer-listen. It must be this node's address in --initial-cluster, or in"
-                    + " `kvctl member add`."),
+                    + " --peer-listen, or if that is a wildcard on a node with --join. It must be"
+                    + " this node's address in --initial-cluster, or in `kvctl member add`."),
     MOVED_TO(
             Group.ADDRESSES,
             "N=H:P,...",

@@ -47,6 +47,22 @@ class AdvertisedTest {
                         .contains("kv_1:1, which is no valid address"));
     }
 
+    /** The image listens so. Nothing in the settings says which host the node has. */
+    @Test
+    void aNodeThatJoinsOnAllInterfacesSaysSoIfItNamesNoHost() {
+        String joins = "--id n4 --join n1:7101 --client-listen 0.0.0.0:7101 --peer-listen ";
+        for (String all : List.of("0.0.0.0:7201", "[::]:7201")) {
+            for (String more : List.of("", " --advertise-client n4:7101")) {
+                String loud = Advertised.warnings(run(joins + all + more)).toString();
+                assertTrue(loud.contains("127.0.0.1:7201"), loud);
+                assertTrue(loud.contains("KVD_ADVERTISE_PEER"), loud);
+            }
+            KvdConfig named = run(joins + all + " --advertise-peer n4:7201");
+            assertEquals(List.of(), Advertised.warnings(named));
+            assertEquals("n4:7101", named.addresses().advertiseClient().toString());
+        }
+    }
+
     /** Of a Service called kvd-0 or kvd-client, beside this container. */
     @Test
     void whatKubernetesSaysOfServicesIsNoSetting() {
