@@ -84,15 +84,21 @@ final class ClusterConsole implements Console {
                 .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
     }
 
+    /** Another member may have the address that this one had last. Its answer counts as none. */
     private static CompletionStage<Asked> ask(Peer peer, CompletionStage<Member> status) {
         long begun = System.nanoTime();
         return status.handle(
-                (said, failure) ->
-                        new Asked(
-                                peer,
-                                Optional.ofNullable(said),
-                                failure == null ? "" : String.valueOf(failure.getMessage()),
-                                System.nanoTime() - begun));
+                (said, failure) -> {
+                    long nanos = System.nanoTime() - begun;
+                    if (failure == null && said.id().equals(peer.id())) {
+                        return new Asked(peer, Optional.of(said), "", nanos);
+                    }
+                    String why =
+                            failure == null
+                                    ? said.id() + " answers at its address"
+                                    : String.valueOf(failure.getMessage());
+                    return new Asked(peer, Optional.empty(), why, nanos);
+                });
     }
 
     private String json(Asked own, List<Asked> others) {
