@@ -318,15 +318,23 @@ public final class Node implements AutoCloseable {
      *     directory stays locked until the process ends
      */
     void close(Duration patience) {
+        close(patience, Duration.ofMillis(ANSWER_MILLIS_MAX));
+    }
+
+    /**
+     * @param answerMax how long clients may take to get their answers
+     */
+    void close(Duration patience, Duration answerMax) {
         LOG.info("stopping");
         if (isListening) hosting.handOver(handOverMax);
+        servers.stop();
+        loop.stop(answerMax);
+        servers.stopNow(answerMax.toMillis());
+        eventLoop.execute(peers::close);
+        // Probes are answered as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
         ownClient.close();
-        consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        servers.stop();
-        loop.stop(Duration.ofMillis(ANSWER_MILLIS_MAX));
-        servers.stopNow(ANSWER_MILLIS_MAX);
-        eventLoop.execute(peers::close);
+        var _ = consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
         hosting.stopWork();
         try {
             journal.close();

@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -38,12 +39,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +81,7 @@ final class NodeTest {
     private final BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
     private KvdConfig config;
     private Node node;
+    private boolean isStopped;
     private ManagedChannel channel;
 
     private void start(String... others) throws CannotStart {
@@ -90,7 +95,7 @@ final class NodeTest {
     @AfterEach
     void stop() {
         channel.shutdownNow();
-        node.close();
+        if (!isStopped) node.close();
     }
 
     private HttpURLConnection page(String path) throws IOException {
@@ -173,6 +178,29 @@ final class NodeTest {
         for (String gauge : GAUGES) {
             while (gauge(gauge) != 0) assertTrue(System.nanoTime() < deadline, gauge);
         }
+    }
+
+    /** The wait for a lock keeps the node in its stop until the client leaves. */
+    @Test
+    void aNodeLivesAndIsNotReadyWhileItWaitsForItsLastCalls() throws Exception {
+        start();
+        awaitReady();
+        openOneOfEach();
+        while (gauge("watches") < 2) Thread.onSpinWait();
+        Duration patience = Duration.ofSeconds(PATIENCE_SECONDS);
+        isStopped = true;
+        Thread stopping = Thread.ofPlatform().start(() -> node.close(patience, patience));
+        try {
+            while (statusOf("/readyz") == HttpURLConnection.HTTP_OK) Thread.onSpinWait();
+            assertEquals(HttpURLConnection.HTTP_OK, statusOf("/livez"));
+            assertTrue(gauge("calls") > 0);
+        } finally {
+            channel.shutdownNow();
+            stopping.join();
+        }
+        HostPort http = config.addresses().httpListen();
+        assertThrows(ConnectException.class, () -> new Socket(http.host(), http.port()).close());
+        assertEquals(List.of(), List.copyOf(fatal));
     }
 
     /** A range, a watch, a wait for a lock, and streams: nobody reads more than one answer. */
