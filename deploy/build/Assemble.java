@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -213,12 +214,18 @@ final class Assemble {
         new Training(home, training).run();
         for (String program : List.of("kvd", "kvctl")) {
             Path archive = home.resolve("lib/" + program + ".jsa");
+            // A JVM loads all linked classes at once. kvd needs them all, and kvctl only some.
+            String linking = program.equals("kvd") ? " -XX:+AOTClassLinking" : "";
             run(
                     List.of(home.resolve("bin").resolve(program).toString()),
                     program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS",
-                    "-Xshare:dump -XX:SharedClassListFile="
+                    "-Xshare:dump"
+                            + linking
+                            + " -XX:SharedClassListFile="
                             + training.resolve(program + ".classlist"));
             if (Files.notExists(archive)) throw new IOException(archive + " was not written");
+            // kvd writes files for its owner alone, but the service runs as another user.
+            Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rw-r--r--"));
         }
     }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,19 @@ class DistributionIT {
             process.environment().put("KVCTL_JAVA_OPTS", "-Xshare:on");
             process.environment().put("KVD_JAVA_OPTS", "-Xshare:on");
             assertEquals(0, process.inheritIO().start().waitFor(), program);
+        }
+    }
+
+    /** The service and the image run as another user. A JVM ignores an unreadable class archive. */
+    @Test
+    void everyUserCanReadEveryFile() throws IOException {
+        try (var files = Files.walk(Distribution.home())) {
+            for (Path file : files.toList()) {
+                assertTrue(
+                        Files.getPosixFilePermissions(file)
+                                .contains(PosixFilePermission.OTHERS_READ),
+                        file::toString);
+            }
         }
     }
 
