@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.core.engine.EngineKind;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.stream.LongStream;
 
@@ -17,11 +17,12 @@ final class ClockControlsTest {
 
     private static final long SEEDS = 1_000;
 
+    /** The search begins at a seed that has shown the violation, which saves its time. */
     @ParameterizedTest
-    @ValueSource(strings = {"reads under a lease", "serves a bounded read"})
-    void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation) {
+    @CsvSource({"reads under a lease, 24", "serves a bounded read, 73"})
+    void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation, long first) {
         long seed =
-                LongStream.rangeClosed(1, SEEDS)
+                LongStream.range(first, first + SEEDS)
                         .filter(each -> Plan.of(EngineKind.RAFT, each).swarm().clocks().areGood())
                         .filter(
                                 each ->

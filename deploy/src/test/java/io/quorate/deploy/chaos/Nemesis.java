@@ -183,7 +183,8 @@ final class Nemesis {
             Member member, Blow blow, Role role, long fromNanos, Runnable undo, Timeline timeline) {
 
         void mend() {
-            undo.run();
+            if (blow == Blow.KILL || blow == Blow.STOP) Lull.during(undo);
+            else undo.run();
             timeline.struck(new Struck(member.id(), blow, role, fromNanos, timeline.now()));
         }
     }
