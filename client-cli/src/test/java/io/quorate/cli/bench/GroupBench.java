@@ -31,6 +31,9 @@ public final class GroupBench {
     private static final List<Integer> COMPARED = List.of(1, 8, 64);
     private static final long TURN_NANOS = 2_000_000_000L;
 
+    /** The groups of a load share so many keys, so that all loads write the same amount of data. */
+    private static final int KEYS = 64_000;
+
     private final KvClient client;
     private final List<KvClient> groups = new ArrayList<>();
 
@@ -78,7 +81,7 @@ public final class GroupBench {
                         .limit(count)
                         .map(
                                 group ->
-                                        put(group)
+                                        put(group, 1)
                                                 .thenApply(
                                                         _ ->
                                                                 (System.nanoTime() - begun)
@@ -114,32 +117,32 @@ public final class GroupBench {
         List<CompletableFuture<Void>> ends =
                 Stream.generate(CompletableFuture<Void>::new).limit(callers).toList();
         for (int i = 0; i < callers; i++)
-            putUntil(groups.get(i % count), begun + TURN_NANOS, done, ends.get(i));
+            putUntil(groups.get(i % count), KEYS / count, begun + TURN_NANOS, done, ends.get(i));
         ends.forEach(CompletableFuture::join);
         return done.get() * 1_000_000_000 / (System.nanoTime() - begun);
     }
 
     private static void putUntil(
-            KvClient group, long endNanos, AtomicLong done, CompletableFuture<Void> end) {
+            KvClient group, int keys, long endNanos, AtomicLong done, CompletableFuture<Void> end) {
         var _ =
-                put(group)
+                put(group, keys)
                         .whenComplete(
                                 (_, failure) -> {
                                     done.incrementAndGet();
                                     if (failure != null) end.completeExceptionally(failure);
                                     else if (System.nanoTime() - endNanos >= 0) end.complete(null);
-                                    else putUntil(group, endNanos, done, end);
+                                    else putUntil(group, keys, endNanos, done, end);
                                 });
     }
 
     /** Repeats a put whose outcome is unknown. */
-    private static CompletableFuture<PutResult> put(KvClient group) {
-        Bytes key = Bytes.utf8("key-" + ThreadLocalRandom.current().nextInt(1_000));
+    private static CompletableFuture<PutResult> put(KvClient group, int keys) {
+        Bytes key = Bytes.utf8("key-" + ThreadLocalRandom.current().nextInt(keys));
         return group.putAsync(key, VALUE)
                 .exceptionallyCompose(
                         failure ->
                                 failure instanceof OutcomeUnknownException
-                                        ? put(group)
+                                        ? put(group, keys)
                                         : CompletableFuture.failedFuture(failure));
     }
 }
