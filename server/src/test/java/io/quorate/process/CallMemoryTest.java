@@ -85,10 +85,9 @@ class CallMemoryTest {
 
     @Test
     void largeWritesThatComeTogetherAreDoneOrRefused() {
-        int puts = Integer.getInteger("quorate.crowd.puts", PUTS);
-        try (var writers = new Crowd(server.clientAddress(), CONNECTIONS * puts / PUTS)) {
-            writers.call(puts, Manners.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
-            server.await("answered", () -> writers.ended() == puts);
+        try (var writers = new Crowd(server.clientAddress(), CONNECTIONS)) {
+            writers.call(PUTS, Manners.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
+            server.await("answered", () -> writers.ended() == PUTS);
             assertTyped(writers);
         }
         assertServes();
