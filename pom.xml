@@ -65,7 +65,8 @@
     <!-- Most JVMs of the build live too briefly to gain from the optimising compiler, which would take
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${jit.level}</test.jvm.args>
+    <jit.options></jit.options>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
   </properties>
 
   <dependencyManagement>

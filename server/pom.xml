@@ -15,6 +15,8 @@
   <properties>
     <!-- The simulator and the random tests run long enough to gain from the optimising compiler. -->
     <jit.level>4</jit.level>
+    <!-- With its usual inlining, that compiler spends more than a minute on the simulator. -->
+    <jit.options>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000</jit.options>
   </properties>
 
   <dependencies>
@@ -89,6 +91,14 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The tests of real processes and sockets wait much of the time. -->
+          <forkCount>3</forkCount>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -19,13 +19,15 @@ import java.util.Optional;
 /**
  * The simulator in every build: seeds derived from the server's committed sources, so that a build
  * run again repeats them and each change of the server has others. A second process repeats some,
- * and must agree on every event.
+ * and must agree on every event. Both engines run in one class, so that one JVM compiles the
+ * simulator, which takes more than a minute.
  */
 final class SimulationTest {
 
     /** 1,000 with one group, and 500 with several. */
     private static final int SEEDS = 1_500;
 
+    private static final int PAXOS_SEEDS = 500;
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */
@@ -64,6 +66,26 @@ final class SimulationTest {
                 Campaign.text(result.hashes().subList(0, REPEATED_SEEDS)),
                 Files.readString(hashes));
         requireEnough(result.counts());
+    }
+
+    /** Its seeds are always the same. */
+    @Test
+    void underPaxosEverySeedKeepsEveryPromise() {
+        Campaign.Result result = Campaign.run(EngineKind.PAXOS, 1, PAXOS_SEEDS, THREADS);
+        System.out.print(result.counts().report());
+        assertEquals(
+                List.of(),
+                result.failures().stream()
+                        .map(failed -> Replay.command(EngineKind.PAXOS, failed.seed()))
+                        .toList());
+        assertEquals(
+                List.of(),
+                result.counts().missed(EngineKind.PAXOS).stream()
+                        .filter(situation -> !situation.isWanted(EngineKind.RAFT))
+                        .toList(),
+                "situations of Paxos that were never met");
+        assertEquals(
+                result.hashes().subList(0, 5), Campaign.run(EngineKind.PAXOS, 1, 5, 1).hashes());
     }
 
     /** Every third seed has several groups. Beyond the repeated ones, these are always the same. */
