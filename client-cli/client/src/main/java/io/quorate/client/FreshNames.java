@@ -13,8 +13,10 @@ import java.util.function.LongSupplier;
  */
 final class FreshNames implements Core.HostNames {
 
-    /** These letters give 32 spellings, so the JVM has forgotten one when it comes again. */
+    /** These letters give 31 other spellings, so the JVM has forgotten one when it comes again. */
     private static final int LETTERS_MAX = 5;
+
+    private static final int OTHER_SPELLINGS = (1 << LETTERS_MAX) - 1;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
@@ -38,7 +40,7 @@ final class FreshNames implements Core.HostNames {
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
         try {
-            return find(spelled(host, second));
+            return find(spelled(host, 1 + Math.floorMod(second, OTHER_SPELLINGS)));
         } catch (UnknownHostException unknown) {
             return find(host);
         }

@@ -95,7 +95,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
                 Status.INTERNAL.withDescription("an interceptor threw " + thrown).withCause(thrown);
         loop.execute(
                 () -> {
-                    onWire.ifPresent(Link::abandon);
+                    onWire.ifPresent(Link::cancel);
                     listener.onClose(why, new Metadata());
                 });
     }

@@ -148,12 +148,17 @@ final class Link {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.enterIdle();
     }
 
+    /** Gives up a call, which may have waited for an address that is gone. */
+    void abandon(ClientCall<?, ?> call) {
+        lookAgain(System.nanoTime());
+        cancel(call);
+    }
+
     /**
      * Cancels a call. If its connection is gone, cancelling does nothing, and gRPC ends the call
      * only after the responses that it still holds. So the listener may get these first.
      */
-    void abandon(ClientCall<?, ?> call) {
-        lookAgain(System.nanoTime());
+    static void cancel(ClientCall<?, ?> call) {
         call.cancel("given up by the caller", null);
         call.request(Integer.MAX_VALUE);
     }
