@@ -9,6 +9,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -41,7 +42,7 @@ final class RocksBatch implements StoreBatch {
     private int at = HEADER_BYTES;
     private int count;
     private boolean deletesKeys;
-    private Bytes changesRemovedBelow = Bytes.EMPTY;
+    private Optional<Tidying.Removed> removedChanges = Optional.empty();
 
     /**
      * A batch for families with these ids, by {@link Family#ordinal}.
@@ -79,7 +80,12 @@ final class RocksBatch implements StoreBatch {
     public void deleteRange(Family family, Bytes from, Bytes to) {
         makeRoom((long) RECORD_BYTES_MAX + from.size() + to.size());
         begin(FAMILY_RANGE_DELETION, family);
-        if (family == Family.CHANGES) changesRemovedBelow = Bytes.wrap(to.toArray());
+        if (family == Family.CHANGES) {
+            removedChanges =
+                    Optional.of(
+                            new Tidying.Removed(
+                                    Bytes.wrap(from.toArray()), Bytes.wrap(to.toArray())));
+        }
         writeSize(from.size());
         write(from);
         writeSize(to.size());
@@ -93,7 +99,7 @@ final class RocksBatch implements StoreBatch {
         at = HEADER_BYTES;
         count = 0;
         deletesKeys = false;
-        changesRemovedBelow = Bytes.EMPTY;
+        removedChanges = Optional.empty();
     }
 
     /** Whether it removes rows of LATEST. */
@@ -101,9 +107,9 @@ final class RocksBatch implements StoreBatch {
         return deletesKeys;
     }
 
-    /** The end of the range of CHANGES that it removes, or no bytes. History goes oldest first. */
-    Bytes changesRemovedBelow() {
-        return changesRemovedBelow;
+    /** The last range of CHANGES that it removes. */
+    Optional<Tidying.Removed> removedChanges() {
+        return removedChanges;
     }
 
     /** The batch in RocksDB's form. */

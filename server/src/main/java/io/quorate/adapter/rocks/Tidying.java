@@ -12,6 +12,7 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.SstFileMetaData;
 
+import java.io.File;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +37,23 @@ final class Tidying implements AutoCloseable {
     static final int SMALL_FILES_MAX = 128;
     private static final int MERGED_FILES = 64;
 
+    /** More than RocksDB writes in one step of a compaction, before it deletes the old files. */
+    private static final long STEP_BYTES_MAX = 2L << 30;
+
+    /** What tidying leaves free for flushes and the journal. */
+    private static final long FREE_BYTES_MIN = 32 << 20;
+
+    /** A range of CHANGES that has no rows any more, without its end. */
+    record Removed(Bytes from, Bytes to) {
+
+        /** History goes in ranges that follow each other. A ring has live rows between its own. */
+        Removed then(Removed next) {
+            return next.from.equals(to) ? new Removed(from, next.to) : next;
+        }
+    }
+
     private final RocksDB db;
+    private final File directory;
     private final ColumnFamilyHandle changes;
     private final ColumnFamilyHandle latest;
     private final CompactRangeOptions options =
@@ -45,7 +62,7 @@ final class Tidying implements AutoCloseable {
                     .setBottommostLevelCompaction(
                             CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
 
-    private volatile Bytes removedBelow = Bytes.EMPTY;
+    private volatile Removed removed = new Removed(Bytes.EMPTY, Bytes.EMPTY);
 
     /** Nobody knows what was deleted before the store was opened. */
     private volatile boolean hasDeletedKeys = true;
@@ -54,6 +71,7 @@ final class Tidying implements AutoCloseable {
 
     Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
         this.db = db;
+        this.directory = new File(db.getName());
         this.changes = handles[Family.CHANGES.ordinal()];
         this.latest = handles[Family.LATEST.ordinal()];
         // RocksDB makes the flag at its first use, and must have it before a compaction begins.
@@ -63,33 +81,40 @@ final class Tidying implements AutoCloseable {
     /** Notes what a written batch has removed. Returns whether there may be space to give back. */
     boolean isDueAfter(RocksBatch batch) {
         if (batch.deletesKeys()) hasDeletedKeys = true;
-        if (batch.changesRemovedBelow().isEmpty()) return false;
-        removedBelow = batch.changesRemovedBelow();
+        if (batch.removedChanges().isEmpty()) return false;
+        removed = removed.then(batch.removedChanges().get());
         return true;
     }
 
     /** Does what is worth doing now. Waits for the disk. */
     void tidy() throws RocksDBException {
-        reclaim(removedBelow.toArray());
+        Removed range = removed;
+        reclaim(range.from().toArray(), range.to().toArray());
         while (mergeSmallFiles()) {}
     }
 
     /** A deleted value is in both families: as a removed change, and below its key's tombstone. */
-    private void reclaim(byte[] below) throws RocksDBException {
-        long bytes = below.length == 0 ? 0 : bytesOfChanges(below);
-        if (bytes < REMOVED_BYTES_MIN) return;
-        db.compactRange(changes, null, below, options);
-        reclaimedBytes += bytes;
+    private void reclaim(byte[] from, byte[] to) throws RocksDBException {
+        long bytes = to.length == 0 ? 0 : bytesOfChanges(from, to);
+        if (bytes >= REMOVED_BYTES_MIN) {
+            db.compactRange(changes, from, to, options);
+            reclaimedBytes += bytes;
+        }
+        if (!hasDeletedKeys || reclaimedBytes == 0) return;
         long ofLatest = db.getLongProperty(latest, "rocksdb.live-sst-files-size");
-        if (!hasDeletedKeys || reclaimedBytes < ofLatest / PARTS_OF_LATEST) return;
+        if (reclaimedBytes < ofLatest / PARTS_OF_LATEST || !hasRoomFor(ofLatest)) return;
         hasDeletedKeys = false;
         reclaimedBytes = 0;
         db.compactRange(latest, null, null, options);
     }
 
-    private long bytesOfChanges(byte[] below) {
-        try (var from = new Slice(new byte[0]);
-                var to = new Slice(below)) {
+    private boolean hasRoomFor(long bytes) {
+        return directory.getUsableSpace() > Math.min(bytes, STEP_BYTES_MAX) + FREE_BYTES_MIN;
+    }
+
+    private long bytesOfChanges(byte[] first, byte[] end) {
+        try (var from = new Slice(first);
+                var to = new Slice(end)) {
             return db.getApproximateSizes(
                             changes,
                             List.of(new Range(from, to)),
@@ -102,11 +127,10 @@ final class Tidying implements AutoCloseable {
     private boolean mergeSmallFiles() throws RocksDBException {
         List<SstFileMetaData> small = smallFiles();
         if (small.size() <= SMALL_FILES_MAX) return false;
+        List<SstFileMetaData> oldest = small.subList(0, MERGED_FILES);
+        if (!hasRoomFor(oldest.stream().mapToLong(SstFileMetaData::size).sum())) return false;
         db.compactRange(
-                changes,
-                small.getFirst().smallestKey(),
-                small.get(MERGED_FILES - 1).largestKey(),
-                options);
+                changes, oldest.getFirst().smallestKey(), oldest.getLast().largestKey(), options);
         return smallFiles().size() < small.size();
     }
 

@@ -61,13 +61,6 @@ final class Checkpoints {
             return Optional.empty();
         }
         List<SnapshotFile> files = files(disk.directory(name));
-        if (files.size() > Manifest.FILES_MAX) {
-            throw new IOException(
-                    "the store has "
-                            + files.size()
-                            + " files, and a snapshot at most "
-                            + Manifest.FILES_MAX);
-        }
         StateKind.Summary state;
         try (Store copy = stores.openToRead(name)) {
             state = kind.summary(copy);
@@ -93,9 +86,16 @@ final class Checkpoints {
     }
 
     private static List<SnapshotFile> files(Disk directory) throws IOException {
+        List<Disk.Name> names = directory.list().stream().filter(Disk.Name::isFile).toList();
+        if (names.size() > Manifest.FILES_MAX) {
+            throw new IOException(
+                    "the store has "
+                            + names.size()
+                            + " files, and a snapshot at most "
+                            + Manifest.FILES_MAX);
+        }
         List<SnapshotFile> files = new ArrayList<>();
-        for (Disk.Name name : directory.list()) {
-            if (!name.isFile()) continue;
+        for (Disk.Name name : names) {
             try (DiskFile file = directory.open(name.name())) {
                 files.add(new SnapshotFile(name.name(), file.size(), FileContent.hash(file)));
             }

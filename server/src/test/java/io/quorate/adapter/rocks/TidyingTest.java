@@ -68,6 +68,20 @@ final class TidyingTest {
         assertEquals(Optional.of(MIB), store.get(Family.CHANGES, key(VALUES - 1)));
     }
 
+    /** A quorum keyspace removes one range for each replica, behind the live rows of others. */
+    @Test
+    void liveRowsBeforeARemovedRangeAreNotWrittenAnew() {
+        for (int i = 0; i < VALUES; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(Family.CHANGES, key, MIB));
+        }
+        store.flush();
+        write(batch -> batch.deleteRange(Family.CHANGES, key(VALUES - 1), key(VALUES)));
+        long before = store.bytes();
+        store.tidy();
+        assertEquals(before, store.bytes());
+    }
+
     @Test
     void theFilesOfManyFlushesAreMerged() throws IOException {
         int flushes = Tidying.SMALL_FILES_MAX + 20;
