@@ -1,12 +1,17 @@
 package io.quorate.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import io.quorate.adapter.rocks.RocksStore;
+import io.quorate.core.Bytes;
+import io.quorate.core.store.Family;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.process.Crowd.Manners;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
@@ -22,7 +27,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -115,6 +122,30 @@ class FullDiskTest {
             assertEquals(puts + 10, caller.done(), () -> caller.ends() + "");
             runs("rm " + volume + "/filler");
             server.await("taking writes", () -> isDone(server, caller, put(0)));
+        }
+    }
+
+    /** A member asks each store again and again, and all stores share RocksDB's flush thread. */
+    @Test
+    @Timeout(120)
+    void storesThatAreAskedToFlushAllTheTimeGoOnWhenThereIsRoom()
+            throws IOException, InterruptedException {
+        try (var one = RocksStore.open(volume.resolve("one"));
+                var other = RocksStore.open(volume.resolve("other"))) {
+            runs("dd if=/dev/zero of=" + volume + "/filler bs=1M status=none");
+            for (RocksStore store : List.of(one, other)) {
+                StoreBatch batch = store.batch();
+                batch.put(Family.LATEST, Bytes.utf8("k"), Bytes.wrap(new byte[8 << 20]));
+                assertTrue(store.write(batch));
+                assertFalse(store.flush());
+            }
+            runs("rm " + volume + "/filler");
+            for (RocksStore store : List.of(one, other)) {
+                while (!store.flush()) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+                    if (Thread.interrupted()) throw new InterruptedException();
+                }
+            }
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /**
  * A store in a directory, on RocksDB without its write-ahead log. A crash loses what was not
@@ -157,6 +158,7 @@ public final class RocksStore implements Store {
 
     @Override
     public boolean flush() {
+        if (isStoppedForSpace()) return false;
         leases.take();
         try {
             long begun = System.nanoTime();
@@ -178,6 +180,7 @@ public final class RocksStore implements Store {
      * @return false if there is no room
      */
     boolean checkpoint(Path directory) {
+        if (isStoppedForSpace()) return false;
         leases.take();
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             db.flush(flushOptions, List.of(handles));
@@ -226,13 +229,25 @@ public final class RocksStore implements Store {
      * no write until it is opened again. It names the cause only to a writer.
      */
     boolean isStoppedByQuota() {
+        return isStoppedBy(RocksStore::isOverQuota);
+    }
+
+    /**
+     * Such a store must not be asked to flush. Each request that fails holds the flush thread of
+     * all stores for a second, and RocksDB resumes a store only when none is left.
+     */
+    private boolean isStoppedForSpace() {
+        return isStoppedBy(RocksStore::isNoSpace);
+    }
+
+    private boolean isStoppedBy(Predicate<RocksDBException> cause) {
         if (!leases.tryTake()) return false;
         try (var nothing = new WriteBatch()) {
             if (db.getLongProperty("rocksdb.background-errors") > 0)
                 db.write(writeOptions, nothing);
             return false;
         } catch (RocksDBException failure) {
-            return isOverQuota(failure);
+            return cause.test(failure);
         } finally {
             leases.giveBack();
         }
@@ -246,13 +261,14 @@ public final class RocksStore implements Store {
 
     /** Hands those memtables to RocksDB's threads. Returns whether that worked. */
     boolean beginFlush() {
+        if (isStoppedForSpace()) return false;
         try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
             return attempt(() -> db.flush(options, List.of(handles)));
         }
     }
 
     void tidy() {
-        attempt(tidying::tidy);
+        if (!isStoppedForSpace()) attempt(tidying::tidy);
     }
 
     /** Returns whether that worked. */
