@@ -79,7 +79,7 @@ final class WatchTest extends ClientCases {
         return core.links(first).forWatch(System.nanoTime());
     }
 
-    /** Its buffer takes four of these values. */
+    /** Its buffer is full with four of these values, and the fifth was asked for before that. */
     @Test
     void aWatchGoesOnWhenItsFullBufferIsRead() {
         var arrived = new AtomicInteger();
@@ -92,13 +92,13 @@ final class WatchTest extends ClientCases {
                                             @Override
                                             public void onMessage(WatchResponse message) {
                                                 super.onMessage(message);
-                                                arrived.incrementAndGet();
+                                                arrived.addAndGet(message.getEventsCount());
                                             }
                                         }));
         Bytes large = Bytes.copyOf(new byte[Limits.VALUE_BYTES_MAX]);
         try (Watch watch = client.watch(WatchQuery.key(KEY))) {
             for (int i = 0; i < 6; i++) client.put(KEY, large);
-            await(() -> arrived.get() == 5); // with the mark at its beginning
+            await(() -> arrived.get() == 5);
             for (int shown = 0; shown < 6; ) {
                 shown += watch.poll(Duration.ofSeconds(20)).orElseThrow().changes().size();
             }
