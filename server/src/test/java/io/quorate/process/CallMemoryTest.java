@@ -43,6 +43,7 @@ import java.util.List;
 @Timeout(300)
 class CallMemoryTest {
 
+    private static final String REFUSED = "quorate_server_requests_refused_total";
     private static final int PUTS = 400;
     private static final int KEYS = 8;
     private static final int CONNECTIONS = 10;
@@ -168,9 +169,12 @@ class CallMemoryTest {
                         valueBytes < LARGE.size() ? 5 : 1,
                         PipelineRequest.newBuilder().addOperations(put).build()));
         int logged = server.log().length();
+        double refused = server.metric(REFUSED);
         try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
             senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
-            server.await("ended", () -> senders.ended() > 0);
+            // A client that reads nothing learns of an end only if no answer came before it.
+            server.await(
+                    "ended", () -> senders.ended() > 0 || server.metric(REFUSED) >= refused + 100);
             assertServes();
         }
         assertFalse(server.log().substring(logged).contains("OutOfMemoryError"), server::log);
