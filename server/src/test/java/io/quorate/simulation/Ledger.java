@@ -30,6 +30,7 @@ final class Ledger {
     private long[] revisions = new long[1 << 10];
     private long[] compacted = new long[1 << 10];
     private long applied;
+    private long held;
     private final TrueState state;
     private final Map<LogId, Command> commands = new LinkedHashMap<>();
     private Gap gap = Gap.NONE;
@@ -88,6 +89,16 @@ final class Ledger {
     /** The last index that any node has applied. */
     long applied() {
         return applied;
+    }
+
+    /** A node's state has reached a revision. */
+    void held(long revision) {
+        held = Math.max(held, revision);
+    }
+
+    /** Whether a state has reached a revision. A stalled store delays that after the commit. */
+    boolean wasHeld(long revision) {
+        return revision <= held;
     }
 
     /** The chain of the committed log at an index. */

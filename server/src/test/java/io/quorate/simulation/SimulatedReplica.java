@@ -152,6 +152,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         ReplicaStatus status = replica.status();
         if (isWitness) {
             world.recording().applied(status.revision());
+            world.ledger().held(status.revision());
             world.invariants().turned(host.index(), status);
         } else {
             process.entrance().requireHarmless(status);

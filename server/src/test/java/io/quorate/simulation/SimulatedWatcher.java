@@ -65,6 +65,9 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     private long begunFrom;
     private boolean hasSeenLostChanges;
 
+    /** Only the ledger knew the watch's first revision, so a member alone may call it future. */
+    private boolean isAhead;
+
     /**
      * One of the default keyspace.
      *
@@ -130,6 +133,7 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     private void beginFrom(long revision) {
         attempt = Optional.empty();
         begunFrom = revision;
+        isAhead = world.swarm().size() == 1 && !world.ledger().wasHeld(revision - 1);
         long now = world.nowNanos();
         long patience = 500 * MILLISECOND + random.nextLong(5_000 * MILLISECOND);
         machine = new WatchMachine<>(client.routing(), revision, progressNanos, now + patience);
@@ -185,7 +189,9 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
 
     /** No watch ends that might go on: he could not begin, or gave up himself. */
     private void failed(Failure failure) {
-        boolean couldNotBegin = machine.next() == begunFrom && !IS_FINAL.contains(failure.reason());
+        boolean isEarly = isAhead && failure.reason() == Reason.FUTURE_REVISION;
+        boolean couldNotBegin =
+                machine.next() == begunFrom && (isEarly || !IS_FINAL.contains(failure.reason()));
         if (failure.reason() == Reason.COMPACTED) {
             compacted();
             return;
