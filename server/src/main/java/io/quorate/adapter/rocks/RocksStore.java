@@ -147,9 +147,10 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** A view was closed. */
-    void forget(RocksView view) {
+    /** A view was closed. It showed the writes up to a sequence number. */
+    void forget(RocksView view, long sequence) {
         views.remove(view);
+        if (tidying.waitsFor(sequence)) tuning.budget().tidySoon(this);
     }
 
     ColumnFamilyHandle handle(Family family) {

@@ -25,6 +25,7 @@ final class RocksView implements StoreView {
     private final RocksDB db;
     private final Leases leases;
     private final Snapshot snapshot;
+    private final long sequence;
     private final ReadOptions readOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
@@ -35,6 +36,7 @@ final class RocksView implements StoreView {
         this.db = db;
         this.leases = leases;
         this.snapshot = db.getSnapshot();
+        this.sequence = snapshot.getSequenceNumber();
         this.readOptions = new ReadOptions().setSnapshot(snapshot);
     }
 
@@ -74,8 +76,8 @@ final class RocksView implements StoreView {
     public void close() {
         if (!leases.tryTake()) return;
         try {
-            store.forget(this);
             release();
+            store.forget(this, sequence);
         } finally {
             leases.giveBack();
         }

@@ -16,6 +16,7 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /**
  * The compactions of one store that RocksDB does not begin by itself. It compacts only while it is
@@ -67,6 +68,9 @@ final class Tidying implements AutoCloseable {
     /** Nobody knows what was deleted before the store was opened. */
     private volatile boolean hasDeletedKeys = true;
 
+    /** RocksDB's sequence number after the last removal. */
+    private volatile long removedAt;
+
     private long reclaimedBytes;
 
     Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
@@ -82,15 +86,27 @@ final class Tidying implements AutoCloseable {
     boolean isDueAfter(RocksBatch batch) {
         if (batch.deletesKeys()) hasDeletedKeys = true;
         if (batch.removedChanges().isEmpty()) return false;
+        removedAt = db.getLatestSequenceNumber();
         removed = removed.then(batch.removedChanges().get());
         return true;
+    }
+
+    /** Whether a view with this sequence number may show removed rows, and so keeps their space. */
+    boolean waitsFor(long sequence) {
+        return sequence < removedAt;
     }
 
     /** Does what is worth doing now. Waits for the disk. */
     void tidy() throws RocksDBException {
         Removed range = removed;
-        reclaim(range.from().toArray(), range.to().toArray());
+        if (!isRemovalInView()) reclaim(range.from().toArray(), range.to().toArray());
         while (mergeSmallFiles()) {}
+    }
+
+    /** A compaction would write the removed rows anew for such a view, and free nothing. */
+    private boolean isRemovalInView() throws RocksDBException {
+        long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        return oldest > 0 && waitsFor(oldest);
     }
 
     /** A deleted value is in both families: as a removed change, and below its key's tombstone. */
@@ -108,8 +124,12 @@ final class Tidying implements AutoCloseable {
         db.compactRange(latest, null, null, options);
     }
 
-    private boolean hasRoomFor(long bytes) {
-        return directory.getUsableSpace() > Math.min(bytes, STEP_BYTES_MAX) + FREE_BYTES_MIN;
+    /** A view's cursor keeps all old files until it is closed, so then no step frees any. */
+    private boolean hasRoomFor(long bytes) throws RocksDBException {
+        boolean hasNoFigures = directory.getTotalSpace() == 0;
+        boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;
+        long needed = hasViews ? bytes : Math.min(bytes, STEP_BYTES_MAX);
+        return hasNoFigures || directory.getUsableSpace() > needed + FREE_BYTES_MIN;
     }
 
     private long bytesOfChanges(byte[] first, byte[] end) {
@@ -123,15 +143,27 @@ final class Tidying implements AutoCloseable {
         }
     }
 
-    /** Merges the oldest small files if there are too many. Returns whether that left fewer. */
+    /**
+     * Merges some small files if there are too many. That writes all between them anew too, so it
+     * takes those that lie closest together. Returns whether that left fewer.
+     */
     private boolean mergeSmallFiles() throws RocksDBException {
         List<SstFileMetaData> small = smallFiles();
         if (small.size() <= SMALL_FILES_MAX) return false;
-        List<SstFileMetaData> oldest = small.subList(0, MERGED_FILES);
-        if (!hasRoomFor(oldest.stream().mapToLong(SstFileMetaData::size).sum())) return false;
+        List<SstFileMetaData> closest =
+                small.stream()
+                        .gather(Gatherers.windowFixed(MERGED_FILES))
+                        .filter(files -> files.size() == MERGED_FILES)
+                        .min(Comparator.comparingLong(this::bytesSpannedBy))
+                        .orElseThrow();
+        if (!hasRoomFor(bytesSpannedBy(closest))) return false;
         db.compactRange(
-                changes, oldest.getFirst().smallestKey(), oldest.getLast().largestKey(), options);
+                changes, closest.getFirst().smallestKey(), closest.getLast().largestKey(), options);
         return smallFiles().size() < small.size();
+    }
+
+    private long bytesSpannedBy(List<SstFileMetaData> files) {
+        return bytesOfChanges(files.getFirst().smallestKey(), files.getLast().largestKey());
     }
 
     private List<SstFileMetaData> smallFiles() {

@@ -16,9 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -50,22 +53,47 @@ final class TidyingTest {
         while (!store.write(batch)) store.flush();
     }
 
-    @Test
-    void anIdleStoreGivesBackTheSpaceOfDeletedKeysAndTheirHistory() {
+    private void fill() {
         for (int i = 0; i < VALUES; i++) {
             Bytes key = key(i);
             write(batch -> batch.put(Family.LATEST, key, MIB));
             write(batch -> batch.put(Family.CHANGES, key, MIB));
         }
         store.flush();
+    }
+
+    private void removeAllButOne() {
         write(
                 batch -> {
                     for (int i = 1; i < VALUES; i++) batch.delete(Family.LATEST, key(i));
                     batch.deleteRange(Family.CHANGES, key(0), key(VALUES - 1));
                 });
+    }
+
+    private void awaitSpace() {
         while (store.bytes() > 3 << 20) LockSupport.parkNanos(10_000_000);
+    }
+
+    @Test
+    void anIdleStoreGivesBackTheSpaceOfDeletedKeysAndTheirHistory() {
+        fill();
+        removeAllButOne();
+        awaitSpace();
         assertEquals(Optional.of(MIB), store.get(Family.LATEST, key(0)));
         assertEquals(Optional.of(MIB), store.get(Family.CHANGES, key(VALUES - 1)));
+    }
+
+    /** As the view of a scrub, which may be open for an hour. */
+    @Test
+    void whatAViewStillShowsIsGivenBackWhenItCloses() throws IOException {
+        fill();
+        try (var _ = store.view()) {
+            Set<Path> before = tableFiles();
+            removeAllButOne();
+            store.tidy();
+            assertEquals(before, tableFiles());
+        }
+        awaitSpace();
     }
 
     /** A quorum keyspace removes one range for each replica, behind the live rows of others. */
@@ -85,21 +113,40 @@ final class TidyingTest {
     @Test
     void theFilesOfManyFlushesAreMerged() throws IOException {
         int flushes = Tidying.SMALL_FILES_MAX + 20;
-        for (int i = 0; i < flushes; i++) {
-            Bytes key = key(i);
-            write(batch -> batch.put(Family.CHANGES, key, key));
-            store.flush();
-        }
-        assertTrue(tableFiles() > Tidying.SMALL_FILES_MAX, "RocksDB merges none by itself");
+        flushEach(0, flushes);
+        assertTrue(tableFiles().size() > Tidying.SMALL_FILES_MAX, "RocksDB merges none by itself");
         store.tidy();
-        assertTrue(tableFiles() < Tidying.SMALL_FILES_MAX);
+        assertTrue(tableFiles().size() < Tidying.SMALL_FILES_MAX);
         for (int i = 0; i < flushes; i++)
             assertEquals(Optional.of(key(i)), store.get(Family.CHANGES, key(i)));
     }
 
-    private long tableFiles() throws IOException {
+    @Test
+    void aLargeFileBetweenSmallOnesIsNotWrittenAnew() throws IOException {
+        flushEach(0, 1);
+        Set<Path> first = tableFiles();
+        write(batch -> batch.put(Family.CHANGES, key(1), Bytes.wrap(new byte[40 << 20])));
+        store.flush();
+        Set<Path> large = new HashSet<>(tableFiles());
+        large.removeAll(first);
+        flushEach(2, Tidying.SMALL_FILES_MAX + 20);
+        store.tidy();
+        assertTrue(tableFiles().size() < Tidying.SMALL_FILES_MAX);
+        assertTrue(tableFiles().containsAll(large));
+    }
+
+    private void flushEach(int from, int to) {
+        for (int i = from; i < to; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(Family.CHANGES, key, key));
+            store.flush();
+        }
+    }
+
+    private Set<Path> tableFiles() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".sst")).count();
+            return files.filter(file -> file.toString().endsWith(".sst"))
+                    .collect(Collectors.toSet());
         }
     }
 }
