@@ -78,7 +78,7 @@ final class Sentences implements Observer {
             case SnapshotEvent.Taken taken ->
                     tell(Kind.SNAPSHOT, "this node took a snapshot at entry " + taken.index());
             case SnapshotEvent.NotTaken _ ->
-                    tell(Kind.ALARM, "this node could not take a snapshot: the disk is full");
+                    tell(Kind.ALARM, "this node could not take a snapshot: see its log");
             case SnapshotEvent.SendingBegan began ->
                     tell(Kind.SNAPSHOT, "this node sends " + began.to() + " a snapshot");
             case SnapshotEvent.Sent sent ->

@@ -50,6 +50,9 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
 
         /** A flush found no room on the disk. The journal grows until a flush succeeds. */
         void noRoomToFlush();
+
+        /** A snapshot could not be taken or read. The node goes on. */
+        void snapshotFailed(IOException why);
     }
 
     private final StateShelf shelf;
@@ -127,6 +130,7 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
                     try {
                         taken = shelf.take();
                     } catch (IOException failed) {
+                        place.snapshotFailed(failed);
                         taken = Optional.empty();
                     }
                     answer(new SnapshotAnswer.Taken(taken));
@@ -142,6 +146,7 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
                     try {
                         content = shelf.read(snapshot, file, offset, length);
                     } catch (IOException failed) {
+                        place.snapshotFailed(failed);
                         content = Optional.empty();
                     }
                     answer(new SnapshotAnswer.Read(ticket, content));

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.replica.StateWork;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
@@ -35,6 +36,9 @@ final class SimulatedShelf implements StateWork.Place {
     /** The journal is kept until a flush finds room: nothing else comes of it. */
     @Override
     public void noRoomToFlush() {}
+
+    @Override
+    public void snapshotFailed(IOException why) {}
 
     private void goOn() {
         if (isBusy || waiting.isEmpty()) return;

@@ -85,6 +85,11 @@ public final class StateThread implements StateWork.Place {
         LOG.error("the disk has no room to flush the store, so the journal grows: free some space");
     }
 
+    @Override
+    public void snapshotFailed(IOException why) {
+        LOG.error("cannot take or read a snapshot: {}", why.toString());
+    }
+
     /**
      * Asks the shelf.
      *
@@ -98,6 +103,7 @@ public final class StateThread implements StateWork.Place {
                     try {
                         asked = Optional.of(asking.of(shelf));
                     } catch (IOException failed) {
+                        snapshotFailed(failed);
                         asked = Optional.empty();
                     }
                     then.accept(asked);

@@ -11,7 +11,7 @@ public sealed interface SnapshotEvent {
     /** This node took a snapshot of its state. */
     record Taken(long index, long bytes, int files) implements SnapshotEvent {}
 
-    /** This node could not take a snapshot, because the disk has no room. */
+    /** This node could not take a snapshot, most likely because the disk has no room. */
     record NotTaken() implements SnapshotEvent {}
 
     /** This node began to offer a member a snapshot. */

@@ -44,4 +44,7 @@ public final class ShelfSteps implements StateWork.Place {
     /** The journal is kept until a flush finds room: nothing else comes of it. */
     @Override
     public void noRoomToFlush() {}
+
+    @Override
+    public void snapshotFailed(IOException why) {}
 }
