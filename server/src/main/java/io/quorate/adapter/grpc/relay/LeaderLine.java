@@ -78,6 +78,7 @@ public final class LeaderLine {
                         .withOption(ChannelOption.ALLOCATOR, buffers)
                         .idleTimeout(IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .keepAliveTime(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .keepAliveTimeout(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
                         .build();
         return new Open(to.address(), new Way(to.id(), channel));
     }
