@@ -10,6 +10,7 @@ import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
+import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +51,8 @@ class UpgradeIT {
                 KvdProcess n3 = cluster.node("n3");
                 restart(cluster, n1, Distribution.home());
                 restart(cluster, n2, Distribution.home());
+                cluster.makeLeader(n1);
+                doWhatLaterVersionsDoAnotherWay(cluster, client, n1);
                 assertAlike(cluster);
                 restart(cluster, n2, first);
                 restart(cluster, n2, Distribution.home());
@@ -71,6 +74,7 @@ class UpgradeIT {
                 assertEquals(List.of(), clients.failures(), clients.failed() + " calls failed");
                 assertTrue(clients.reads() > 0);
                 assertEquals(kept, ofEachKind(cluster));
+                addLearnerAtIpv6(cluster, 0);
                 for (KvdProcess node : cluster.nodes()) {
                     Holdings.awaitRevision(node, clients.highestRevision());
                     Holdings.assertHolds(
@@ -91,6 +95,25 @@ class UpgradeIT {
         cluster.kvctl(0, "--keyspace", "orders", "put", "17", "packed");
         cluster.kvctl(0, "--keyspace", "orders", "put", "17", "shipped");
         return ofEachKind(cluster);
+    }
+
+    /** A member of the first release would end at an entry of a later version. */
+    private static void doWhatLaterVersionsDoAnotherWay(
+            LocalCluster cluster, KvClient client, KvdProcess leader) {
+        cluster.kvctl(0, "put", "--ttl", "1s", "brief", "yes");
+        cluster.kvctl(0, "put", "gone/1", "yes");
+        cluster.kvctl(0, "delete", "--prefix", "gone/");
+        leader.await(
+                RAISED_DEADLINE,
+                "has ended a key",
+                () -> client.get(Bytes.utf8("brief")).kv().isEmpty());
+        String refusal = addLearnerAtIpv6(cluster, 1).err();
+        assertTrue(refusal.contains("IPv6"), refusal);
+    }
+
+    private static Finished addLearnerAtIpv6(LocalCluster cluster, int exitCode) {
+        return cluster.kvctl(
+                exitCode, "member", "add", "--learner", "n4=[::1]:" + FreePorts.take());
     }
 
     private static String ofEachKind(LocalCluster cluster) {

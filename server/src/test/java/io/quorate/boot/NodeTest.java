@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -15,6 +17,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.quorate.adapter.file.Forces;
+import io.quorate.v1.AddMembersRequest;
+import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.KvGrpc;
@@ -23,6 +27,7 @@ import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.NewMember;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PutRequest;
@@ -103,6 +108,12 @@ final class NodeTest {
         return (HttpURLConnection) page.toURL().openConnection();
     }
 
+    private void addLearner(String address) {
+        var member = NewMember.newBuilder().setId("n4").setPeerAddress(address);
+        var request = AddMembersRequest.newBuilder().setAsLearners(true).addMembers(member).build();
+        ClusterGrpc.newBlockingStub(channel).addMembers(request);
+    }
+
     private ServingStatus health() {
         return HealthGrpc.newBlockingStub(channel)
                 .check(HealthCheckRequest.getDefaultInstance())
@@ -151,6 +162,18 @@ final class NodeTest {
         List<Path> forced = Forces.during(() -> put("k", 1));
         Path journal = directory.toAbsolutePath().resolve("journal");
         assertTrue(forced.stream().anyMatch(file -> file.startsWith(journal)), forced::toString);
+    }
+
+    @Test
+    void anAddressThatNobodyCanDialIsRefused() throws Exception {
+        start();
+        awaitReady();
+        for (String address : List.of("kv_4:7201", "[::g]:7201", "::1:7201", "n4", "n4:0")) {
+            var refusal = assertThrows(StatusRuntimeException.class, () -> addLearner(address));
+            assertEquals(Status.Code.INVALID_ARGUMENT, refusal.getStatus().getCode(), address);
+        }
+        put("k", 1);
+        assertEquals(List.of(), List.copyOf(fatal));
     }
 
     /** An interrupt closes the journal's file, and everything with it fails from then on. */

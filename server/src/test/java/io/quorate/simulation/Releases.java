@@ -40,8 +40,9 @@ final class Releases {
     }
 
     /**
-     * A leader must not raise the version while a member runs the old release. Only first members
-     * count here, because the operator may add an old node just when the version rises.
+     * While a member runs the old release, a leader must neither raise the version nor write what
+     * came with a later one. Only first members count here, because the operator may add an old
+     * node just when the version rises.
      */
     static void proposes(Bearings node, Input.Propose propose, World world) {
         if (!node.leads()) return;
@@ -56,6 +57,15 @@ final class Releases {
             InvariantViolation.require(
                     !proposal.command().equals(RAISE),
                     "a leader raises the version, and a member runs the old release");
+            InvariantViolation.require(
+                    !isOfALaterVersion(proposal.command()),
+                    "a leader writes a new kind of entry, and a member runs the old release");
         }
+    }
+
+    private static boolean isOfALaterVersion(Bytes command) {
+        return CommandCodec.hasNewerRules(command)
+                ? CommandCodec.byRulesOf(ClusterVersion.NEWEST, command).equals(command)
+                : CommandCodec.decode(command) instanceof Command.EndDue;
     }
 }

@@ -133,7 +133,6 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
     private void beginFrom(long revision) {
         attempt = Optional.empty();
         begunFrom = revision;
-        isAhead = world.swarm().size() == 1 && !world.ledger().wasHeld(revision - 1);
         long now = world.nowNanos();
         long patience = 500 * MILLISECOND + random.nextLong(5_000 * MILLISECOND);
         machine = new WatchMachine<>(client.routing(), revision, progressNanos, now + patience);
@@ -171,6 +170,7 @@ final class SimulatedWatcher implements WatchAttempt.Owner {
         switch (effect) {
             case WatchEffect.Open<KeyEvent>(Endpoint to, long revision) -> {
                 if (revision > 0 && !shown.isEmpty()) world.saw(Situation.WATCH_RESUMED);
+                isAhead = world.swarm().size() == 1 && !world.ledger().wasHeld(revision - 1);
                 var wish = new WatchAttempt.Wish(interest, revision, level, progressNanos);
                 var opened = new WatchAttempt(client.link(to), wish, this);
                 attempt = Optional.of(opened);
