@@ -3,13 +3,18 @@ package io.quorate.client;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Looks names up so that a member that has moved is found soon. The JVM keeps the answer for a name
  * for 30 seconds, and a library must not change that for its whole process. But the JVM tells upper
- * from lower case, and DNS does not (RFC 4343). So each second has its own spelling. Safe to share
- * between threads.
+ * from lower case, and DNS does not (RFC 4343). So each second has its own spelling. For a name
+ * with too few letters, it asks the {@linkplain SystemLookup system} instead, once a second at
+ * most. Safe to share between threads.
  */
 final class FreshNames implements Core.HostNames {
 
@@ -20,14 +25,28 @@ final class FreshNames implements Core.HostNames {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
+    /** Far more names than a client has in use. */
+    private static final int ANSWERS_MAX = 256;
+
+    private static final Pattern NAME = Pattern.compile("[^-:][^:]*");
+
+    private record Told(long second, List<InetAddress> addresses) {}
+
     private final LongSupplier clock;
+    private final Function<String, List<InetAddress>> system;
+    private final Map<String, Told> lastTold = new ConcurrentHashMap<>();
 
     /**
      * @param clock monotonic, in nanoseconds; the same for all clients of a process, because they
      *     share the cache
      */
     FreshNames(LongSupplier clock) {
+        this(clock, SystemLookup.GETENT::find);
+    }
+
+    FreshNames(LongSupplier clock, Function<String, List<InetAddress>> system) {
         this.clock = clock;
+        this.system = system;
     }
 
     @Override
@@ -39,11 +58,28 @@ final class FreshNames implements Core.HostNames {
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
+        List<InetAddress> told = isShortName(host) ? askSystem(host, second) : List.of();
+        if (!told.isEmpty()) return told;
         try {
             return find(spelled(host, 1 + Math.floorMod(second, OTHER_SPELLINGS)));
         } catch (UnknownHostException unknown) {
             return find(host);
         }
+    }
+
+    /** An IPv4 address has no letters, and an IPv6 address has colons. */
+    private static boolean isShortName(String host) {
+        long letters = host.chars().filter(Character::isLetter).count();
+        return letters > 0 && letters < LETTERS_MAX && NAME.matcher(host).matches();
+    }
+
+    private List<InetAddress> askSystem(String host, long second) {
+        Told last = lastTold.get(host);
+        if (last != null && last.second() == second) return last.addresses();
+        List<InetAddress> addresses = system.apply(host);
+        if (lastTold.size() >= ANSWERS_MAX) lastTold.clear();
+        lastTold.put(host, new Told(second, addresses));
+        return addresses;
     }
 
     /** Each bit of the second turns one letter. With fewer letters, a spelling lasts longer. */

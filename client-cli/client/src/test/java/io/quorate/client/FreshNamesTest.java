@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 
 final class FreshNamesTest {
@@ -72,6 +75,27 @@ final class FreshNamesTest {
     void aShortNameSharesTheTimeAmongItsSpellings() {
         assertEquals(List.of("kv1", "kV1", "Kv1", "KV1"), spellings("kv1"));
         assertEquals("kV1", FreshNames.spelled("kv1", 8));
+    }
+
+    @Test
+    void theSystemIsAskedForAShortNameOnceASecond() throws IOException {
+        var nanos = new AtomicLong();
+        var address = new AtomicReference<>(InetAddress.getByName("127.0.0.2"));
+        var names = new FreshNames(nanos::get, _ -> List.of(address.get()));
+        List<InetAddress> old = names.findAnew("n1");
+        assertEquals(List.of(address.get()), old);
+        address.set(InetAddress.getByName("127.0.0.3"));
+        assertEquals(old, names.findAnew("n1"));
+        nanos.addAndGet(1_000_000_000);
+        assertEquals(List.of(address.get()), names.findAnew("n1"));
+    }
+
+    @Test
+    void theSystemIsNotAskedForAddressesOrLongNames() throws IOException {
+        var names = new FreshNames(System::nanoTime, host -> fail("asked for " + host));
+        for (String host : List.of("127.0.0.1", "::ffff:127.0.0.1", "localhost")) {
+            assertTrue(names.findAnew(host).getFirst().isLoopbackAddress(), host);
+        }
     }
 
     private static List<String> spellings(String host) {

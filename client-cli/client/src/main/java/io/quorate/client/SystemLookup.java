@@ -1,0 +1,67 @@
+package io.quorate.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Asks the system for the addresses of a name, past the JVM's cache. Java has no call for that, so
+ * this runs {@code getent}, which follows the same rules as the JVM: the file of hosts, DNS and its
+ * search domains.
+ */
+final class SystemLookup {
+
+    static final SystemLookup GETENT = new SystemLookup(Path.of("/usr/bin/getent"));
+
+    private static final long PATIENCE_SECONDS = 1;
+
+    /** Each address has a line for each kind of socket. */
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^([0-9.]+|[0-9a-f]*:[0-9a-f:.]+) +STREAM");
+
+    private final Path program;
+
+    SystemLookup(Path program) {
+        this.program = program;
+    }
+
+    /** The addresses, the best first. None if the system knows none, is slow or cannot be asked. */
+    List<InetAddress> find(String host) {
+        // A JVM with a file of hosts of its own does not ask the system.
+        if (System.getProperty("jdk.net.hosts.file") != null) return List.of();
+        if (!Files.isExecutable(program)) return List.of();
+        try {
+            List<InetAddress> found = new ArrayList<>();
+            for (Matcher line = LINE.matcher(ask(host)); line.find(); ) {
+                found.add(InetAddress.getByName(line.group(1)));
+            }
+            return found;
+        } catch (IOException | SecurityException cannotAsk) {
+            return List.of();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
+    private String ask(String host) throws IOException, InterruptedException {
+        Process asked =
+                new ProcessBuilder(program.toString(), "ahosts", host)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        try (InputStream answer = asked.getInputStream()) {
+            if (!asked.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) return "";
+            return new String(answer.readAllBytes(), StandardCharsets.US_ASCII);
+        } finally {
+            asked.destroyForcibly();
+        }
+    }
+}
