@@ -27,20 +27,6 @@ public final class KvdProcess implements AutoCloseable {
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
 
-    /** Long enough for a node to find out that the machine of a client has vanished. */
-    private static final Duration REST_DEADLINE = Duration.ofMinutes(2);
-
-    private static final List<String> TAKEN_BY_CLIENTS =
-            List.of(
-                    "calls",
-                    "request_bytes",
-                    "answer_bytes",
-                    "views",
-                    "watches",
-                    "watches_behind",
-                    "reads_pending",
-                    "session_reads_waiting");
-
     private final String id;
     private final Path dataDir;
     private final Path log;
@@ -216,21 +202,10 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /**
-     * Waits until it holds nothing for clients. A node that keeps a little of each call refuses all
-     * calls in the end. An earlier release lacks the gauges, and passes.
+     * Waits until it holds nothing for clients. An earlier release lacks the gauges, and passes.
      */
     void awaitRest() {
-        if (!distribution.equals(Distribution.home())) return;
-        String first = page("/metrics").orElse("");
-        for (String taken : TAKEN_BY_CLIENTS) {
-            String gauge = "quorate_server_" + taken;
-            var isZero = Pattern.compile("(?m)^" + gauge + " 0(\\.0)?$").asPredicate();
-            if (isZero.test(first)) continue;
-            await(
-                    REST_DEADLINE,
-                    "has " + gauge + " back at 0",
-                    () -> page("/metrics").filter(isZero).isPresent());
-        }
+        if (distribution.equals(Distribution.home())) pages.awaitRest();
     }
 
     boolean isReady() {

@@ -6,7 +6,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /** The pages that a node serves, wherever it runs. Thread-safe. */
@@ -20,6 +23,22 @@ public final class Pages implements AutoCloseable {
 
     private static final Pattern LEADS =
             Pattern.compile("^quorate_server_is_leader(\\{.*})? 1(\\.0)?$", Pattern.MULTILINE);
+
+    /** Long enough for a node to find out that the machine of a client has vanished. */
+    private static final Duration REST_DEADLINE = Duration.ofMinutes(2);
+
+    private static final List<String> TAKEN_BY_CLIENTS =
+            List.of(
+                    "calls",
+                    "request_bytes",
+                    "answer_bytes",
+                    "views",
+                    "watches",
+                    "watches_behind",
+                    "reads_pending",
+                    "session_reads_waiting");
+
+    private static final long LOOK_NANOS = 100_000_000;
 
     private final String address;
     private final HttpClient http =
@@ -56,6 +75,24 @@ public final class Pages implements AutoCloseable {
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
+    }
+
+    /**
+     * Waits until the node holds nothing for clients. A node that keeps a little of each call
+     * refuses all calls in the end.
+     */
+    public void awaitRest() {
+        long end = System.nanoTime() + REST_DEADLINE.toNanos();
+        List<String> held = new ArrayList<>(TAKEN_BY_CLIENTS);
+        while (true) {
+            String metrics = page("/metrics").orElse("");
+            held.removeIf(taken -> metrics.contains("\nquorate_server_" + taken + " 0.0\n"));
+            if (held.isEmpty()) return;
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("the node at " + address + " still counts " + held);
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
     }
 
     /** The body of a page, if the answer is 200. */

@@ -94,8 +94,14 @@ final class Containers implements Target {
 
     @Override
     public void close() {
-        contained.forEach(Contained::close);
-        network.close();
+        try {
+            for (Contained member : contained) {
+                if (member.pages.isReady()) member.pages.awaitRest();
+            }
+        } finally {
+            contained.forEach(Contained::close);
+            network.close();
+        }
     }
 
     /** Whoever asks for readiness waits for it; a start alone waits for nothing. */

@@ -158,6 +158,14 @@ final class ComposeCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        compose("down", "--volumes", "--timeout", "1");
+        try {
+            for (String node : nodes) {
+                try (var pages = new Pages(published("QUORATE_HTTP_PORT_", node))) {
+                    if (pages.isReady()) pages.awaitRest();
+                }
+            }
+        } finally {
+            compose("down", "--volumes", "--timeout", "1");
+        }
     }
 }
