@@ -31,7 +31,9 @@ import java.util.stream.Stream;
 /**
  * Compares the public classes of the Java client, and the messages and services, with those of the
  * first release. Programs that were written for that one must still compile, and must still run
- * without being compiled again.
+ * without being compiled again. The comparison does not see two things that need an edit before
+ * they compile again: a pattern of a record that has grown, and a switch without a default over an
+ * enum that has.
  */
 class ClientApiIT {
 
@@ -49,10 +51,9 @@ class ClientApiIT {
             CallKind.SLOW_LOCAL_READ Failure.new Failure.receipt Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt PipelineEffect$Finish
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
-            Routing.forAnotherGroup
-            Routing.isHandedOn Routing.learnMembers Routing.met Routing.missesMember Routing.new
-            Tenure.againNanos WatchInput$Refused.clusterId WatchInput$Refused.new
-            WatchMachine.clusterId
+            Routing.forAnotherGroup Routing.isHandedOn Routing.learnMembers Routing.met
+            Routing.missesMember Routing.new Tenure.againNanos WatchInput$Refused.clusterId
+            WatchInput$Refused.new WatchMachine.clusterId
             """;
 
     private static List<JApiClass> classes;

@@ -45,6 +45,12 @@ final class ClientModuleIT {
             """;
 
     @Test
+    void theClientBringsAtMostTwentyJars() throws IOException {
+        String jars = libraries();
+        assertTrue(jars.split(File.pathSeparator).length <= 20, jars);
+    }
+
+    @Test
     void aModuleUsesTheClient() throws IOException {
         Path directory = Distribution.freshDirectory("client-module");
         Path jdk = Path.of(System.getProperty("java.home"), "bin");

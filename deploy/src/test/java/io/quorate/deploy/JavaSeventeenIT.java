@@ -18,23 +18,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A service on Java 17 runs the examples of docs/client.md, and some of docs/client-reference.md,
- * against a cluster. Where no Java 17 is installed, the program is compiled for it all the same and
- * runs on the Java of the build. {@code -Dquorate.client.jdk=DIRECTORY} names another Java.
+ * A service on Java 17 runs the examples of docs/client.md, and some of other pages, against a
+ * cluster. It compiles the others too, unless they need another library. Where no Java 17 is
+ * installed, the program is compiled for it all the same and runs on the Java of the build. {@code
+ * -Dquorate.client.jdk=DIRECTORY} names another Java.
  */
 @Timeout(240)
 final class JavaSeventeenIT {
 
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
 
+    private static final List<String> PAGES =
+            List.of(
+                    "client.md",
+                    "client-reference.md",
+                    "locks.md",
+                    "watch.md",
+                    "sessions.md",
+                    "quorum.md");
+
     private static final String PROGRAM =
             """
             import io.quorate.client.*;
+            import io.quorate.client.core.Guarantee;
             import java.time.Duration;
+            import java.util.EnumSet;
             import java.util.List;
             import java.util.Map;
             import java.util.Optional;
             import java.util.concurrent.CompletableFuture;
+            import java.util.concurrent.Flow;
 
             final class Guide {
                 public static void main(String[] endpoints) {
@@ -49,6 +62,8 @@ final class JavaSeventeenIT {
                         report(client, Bytes.utf8("report"), me);
                         System.out.println("claimed: " + claim(client, owner, me).succeeded());
                         lend(client, owner, me);
+                        lock(client, Bytes.utf8("job"), me);
+                        session(client, client, Bytes.utf8("cart"), me);
                         hold(client, Bytes.utf8("address"), me);
                         var claim = Txn.when(Compare.exists(owner)).then(Txn.put(owner, me));
                         System.out.println("once: " + once(client, claim).succeeded());
@@ -87,6 +102,28 @@ final class JavaSeventeenIT {
                 static void stopWork() {}
 
                 static TxnResult once(KvClient client, Txn claim) { %11$s return result; }
+
+                static void flow(
+                        KvClient client,
+                        Bytes users,
+                        Flow.Subscriber<WatchUpdate> changes,
+                        Flow.Subscriber<RangePage> pages) { %12$s }
+
+                static void lock(KvClient client, Bytes key, Bytes value) { %15$s }
+
+                static void watch(KvClient client) { %16$s }
+
+                static void session(KvClient client, KvClient otherClient, Bytes key, Bytes value) {
+                    %17$s
+                }
+
+                static void quorum(KvClient client, Bytes key) { %18$s }
+
+                static void apply(KeyChange change) {}
+
+                static void remember(long revision) {}
+
+                static Bytes merge(List<Bytes> values) { return values.get(0); }
 
                 static Bytes key(int i) { return Bytes.utf8("k" + i); }
 
@@ -129,10 +166,10 @@ final class JavaSeventeenIT {
         }
     }
 
-    /** The examples of both pages, in order. */
+    /** The examples of all pages, in order. */
     private static List<String> examples() throws IOException {
         List<String> examples = new ArrayList<>();
-        for (String page : List.of("client.md", "client-reference.md")) {
+        for (String page : PAGES) {
             String text = Files.readString(Distribution.project().resolve("docs").resolve(page));
             String[] parts = text.split("```java\n");
             for (int i = 1; i < parts.length; i++) examples.add(parts[i].split("```")[0]);

@@ -143,7 +143,8 @@ final class KeptLease {
         client.afterwards(ttlNanos / TIMES, this::keep);
     }
 
-    private void keep() {
+    /** Renews the lease now. */
+    void keep() {
         if (isReleased) return;
         long sentNanos = Elapsed.TIME.nanos();
         long left = validUntilNanos - sentNanos;

@@ -15,10 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * A client of a Quorate cluster. Thread-safe; one is enough for a process. Each verb has three
- * forms: blocking; {@code ...Async} with a future, whose stages run on the client's {@linkplain
- * Builder#executor executor}; and with a {@link Completion} that is called on the client's event
- * loop, which costs least.
+ * A client of a Quorate cluster. Thread-safe; one is enough for a process. A verb for a single key
+ * has three forms: blocking; {@code ...Async} with a future, whose stages run on the client's
+ * {@linkplain Builder#executor executor}; and with a {@link Completion} that is called on the
+ * client's event loop, which costs least.
  *
  * <p>Every failure is a {@link KvException}, which says whether the operation took effect. The
  * client repeats a read until the timeout. It repeats a write only if it certainly had no effect.

@@ -58,10 +58,12 @@ final class KeptLeaseTest extends ClientCases {
     }
 
     @Test
-    void aLeaseOfThirtyDaysIsKeptWithAsMuchPatienceAsACallMayHave() {
-        long third = Duration.ofDays(10).toNanos();
-        RequestOptions options = client().patient(third).options();
-        assertEquals(RequestOptions.TIMEOUT_MAX.toNanos(), options.timeoutNanos());
+    void aLeaseOfThirtyDaysIsRenewed() {
+        KvClient client = client();
+        KeptLease lease = granted(client, Duration.ofDays(30));
+        long before = cluster.member(1).asked();
+        client.execute(lease::keep);
+        await(() -> cluster.member(1).asked() > before);
     }
 
     private static KeptLease granted(KvClient client, Duration ttl) {

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 @Timeout(60)
@@ -151,6 +153,20 @@ final class KvClientLimitsTest extends ClientCases {
         var refused = assertThrows(NotDoneException.class, () -> client.txn(three));
         assertEquals(Reason.INVALID, refused.reason());
         assertEquals(0, cluster.member(1).asked());
+    }
+
+    @Test
+    void aTransactionOverTheLimitHarmsNothingThatSharesItsStream() {
+        Bytes half = Bytes.copyOf(new byte[Limits.VALUE_BYTES_MAX / 2]);
+        Txn three = Txn.putAll(Map.of(KEY, half, Bytes.utf8("b"), half, Bytes.utf8("c"), half));
+        try (var pipeline = client().pipeline()) {
+            var before = pipeline.put(KEY, VALUE);
+            var large = pipeline.txn(three);
+            var after = pipeline.put(KEY, VALUE);
+            var why = assertThrows(CompletionException.class, large::join).getCause();
+            assertEquals(Reason.INVALID, assertInstanceOf(NotDoneException.class, why).reason());
+            assertEquals(before.join().header().revision() + 1, after.join().header().revision());
+        }
     }
 
     @Test
