@@ -77,6 +77,8 @@ spec:
         fsGroup: 7101
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      # Members that share a machine fail together. This is only a preference, so that the pods also
+      # start on fewer than three machines.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -126,9 +128,12 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2
             timeoutSeconds: 3
+          # The kernel kills a container that passes its memory limit. This one fits kvd's default
+          # memory, so raise it with the heap or the caches. A CPU limit would delay heartbeats.
           resources:
             requests: {cpu: 500m, memory: 768Mi}
             limits: {memory: 1Gi}
+          # kvd needs no privilege, and writes only to its volume.
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

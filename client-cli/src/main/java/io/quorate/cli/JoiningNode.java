@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Makes the command line that starts a new member. It gives all addresses, because kvd's defaults
- * work on one machine only.
+ * Makes the command line that starts a new member. It gives the addresses for peers and clients,
+ * because kvd's defaults work on one machine only.
  */
 final class JoiningNode {
 
