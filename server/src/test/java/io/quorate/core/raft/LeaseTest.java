@@ -54,6 +54,7 @@ class LeaseTest {
     /** n1 follows n2, which leads in term 2, and has answered it just now. */
     private static Servers follower() {
         var n1 = Servers.with(LEASES, 2, 2);
+        n1.passes(300); // until no promise from before its start binds it
         assertEquals(
                 List.of(
                         "note term 2 is led by n2",
