@@ -150,7 +150,8 @@ public final class RocksStore implements Store {
     /** A view was closed. It showed the writes up to a sequence number. */
     void forget(RocksView view, long sequence) {
         views.remove(view);
-        if (tidying.waitsFor(sequence)) tuning.budget().tidySoon(this);
+        boolean hasMoreRoom = tidying.waitsForRoom() && views.isEmpty();
+        if (hasMoreRoom || tidying.waitsFor(sequence)) tuning.budget().tidySoon(this);
     }
 
     ColumnFamilyHandle handle(Family family) {

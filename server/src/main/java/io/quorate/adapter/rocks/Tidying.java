@@ -71,6 +71,7 @@ final class Tidying implements AutoCloseable {
     /** RocksDB's sequence number after the last removal. */
     private volatile long removedAt;
 
+    private volatile boolean waitsForRoom;
     private long reclaimedBytes;
 
     Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
@@ -96,6 +97,11 @@ final class Tidying implements AutoCloseable {
         return sequence < removedAt;
     }
 
+    /** Whether LATEST waits for room on the disk. It needs less while no view is open. */
+    boolean waitsForRoom() {
+        return waitsForRoom;
+    }
+
     /** Does what is worth doing now. Waits for the disk. */
     void tidy() throws RocksDBException {
         Removed range = removed;
@@ -118,7 +124,10 @@ final class Tidying implements AutoCloseable {
         }
         if (!hasDeletedKeys || reclaimedBytes == 0) return;
         long ofLatest = db.getLongProperty(latest, "rocksdb.live-sst-files-size");
-        if (reclaimedBytes < ofLatest / PARTS_OF_LATEST || !hasRoomFor(ofLatest)) return;
+        if (reclaimedBytes < ofLatest / PARTS_OF_LATEST) return;
+        waitsForRoom = true; // First, so that a view that closes meanwhile is not missed.
+        if (!hasRoomFor(ofLatest)) return;
+        waitsForRoom = false;
         hasDeletedKeys = false;
         reclaimedBytes = 0;
         db.compactRange(latest, null, null, options);
