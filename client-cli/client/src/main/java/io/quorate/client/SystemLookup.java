@@ -2,11 +2,13 @@ package io.quorate.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -43,6 +45,7 @@ final class SystemLookup {
             for (Matcher line = LINE.matcher(ask(host)); line.find(); ) {
                 found.add(InetAddress.getByName(line.group(1)));
             }
+            found.sort(Comparator.comparing(address -> !isPreferred(address)));
             return found;
         } catch (IOException | SecurityException cannotAsk) {
             return List.of();
@@ -50,6 +53,12 @@ final class SystemLookup {
             Thread.currentThread().interrupt();
             return List.of();
         }
+    }
+
+    /** The JVM puts IPv4 first, unless it is told otherwise. */
+    private static boolean isPreferred(InetAddress address) {
+        return (address instanceof Inet6Address)
+                == Boolean.getBoolean("java.net.preferIPv6Addresses");
     }
 
     private String ask(String host) throws IOException, InterruptedException {

@@ -29,10 +29,11 @@ final class SystemLookupTest {
 
     /** A busy machine may need more than the lookup's patience. */
     private static List<InetAddress> found(SystemLookup lookup, String host) {
-        while (true) {
+        while (!Thread.currentThread().isInterrupted()) {
             List<InetAddress> found = lookup.find(host);
             if (!found.isEmpty()) return found;
         }
+        throw new AssertionError(host + " is not found");
     }
 
     @Test
@@ -43,7 +44,7 @@ final class SystemLookupTest {
     }
 
     @Test
-    void eachAddressCountsOnceInItsOrder() throws IOException {
+    void eachAddressCountsOnceAndThoseOfIpv4ComeFirst() throws IOException {
         SystemLookup lookup =
                 program(
                         """
@@ -53,7 +54,7 @@ final class SystemLookupTest {
                         echo "127.0.0.2       RAW"
                         """);
         assertEquals(
-                List.of(InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.2")),
+                List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("::1")),
                 found(lookup, "n1"));
     }
 
