@@ -50,8 +50,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Members n1 to n-size, none of them started. */
-    static LocalCluster of(String test, int size) {
-        return new LocalCluster(test, size);
+    static LocalCluster of(String test, int size, String... moreFlags) {
+        return new LocalCluster(test, size, moreFlags);
     }
 
     /** Members n1 to n-size, all of them ready, with flags that are not every test's. */

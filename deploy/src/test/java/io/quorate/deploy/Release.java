@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
@@ -102,6 +104,18 @@ final class Release {
         return tool.toString();
     }
 
+    /** The old kvctl needs netty, which today only kvd names. So it gets the libraries of both. */
+    private static String libraries(Path lib) throws IOException {
+        List<String> both = new ArrayList<>();
+        for (String program : List.of("kvd.jar", "kvctl.jar")) {
+            try (var jar = new JarFile(lib.resolve(program).toFile())) {
+                both.add(
+                        jar.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH));
+            }
+        }
+        return String.join(" ", both);
+    }
+
     /** Makes a jar anew, of a module's sources; its manifest names the libraries. */
     private static void compile(Path sources, String module, Path distribution, String name)
             throws IOException {
@@ -114,7 +128,10 @@ final class Release {
         Path manifest = sources.resolve(module).resolve("MANIFEST.MF");
         try (var file = new JarFile(jar.toFile());
                 var to = Files.newOutputStream(manifest)) {
-            file.getManifest().write(to);
+            Manifest its = file.getManifest();
+            if (name.equals("kvctl"))
+                its.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries(lib));
+            its.write(to);
         }
         Path jdk = Path.of(System.getProperty("java.home"), "bin");
         List<String> javac = new ArrayList<>();
