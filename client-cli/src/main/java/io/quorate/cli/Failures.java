@@ -80,7 +80,7 @@ final class Failures {
     /** What went wrong and why, without what became of the command. */
     static String cause(KvException why) {
         String facts = why.facts().isEmpty() ? "" : " (" + why.facts() + ")";
-        return what(why.reason()) + facts;
+        return SpecialCase.of(why).map(SpecialCase::what).orElse(what(why.reason())) + facts;
     }
 
     /** The line for programs if a part of the command was done. */
@@ -178,7 +178,9 @@ final class Failures {
                             + " is unknown: it may have taken effect, or may still do so. "
                             + lookFirst(verb)
                             + " before you try again";
-            case NOT_DONE -> "nothing was changed. " + next(why);
+            case NOT_DONE ->
+                    "nothing was changed. "
+                            + SpecialCase.of(why).map(SpecialCase::next).orElse(next(why.reason()));
         };
     }
 
@@ -193,11 +195,8 @@ final class Failures {
         };
     }
 
-    private static String next(KvException why) {
-        if (why.reason() == Reason.UNSUPPORTED && why.facts().contains("quorum keyspace")) {
-            return "See docs/quorum.md";
-        }
-        return switch (why.reason()) {
+    private static String next(Reason reason) {
+        return switch (reason) {
             case UNREACHABLE, CONNECTION_LOST ->
                     "Check that kvd runs there, or name other members with --endpoints";
             case NO_LEADER, NOT_LEADER, NOT_CONFIRMED ->

@@ -251,6 +251,8 @@ class GroupClientIT {
             assertEquals(ORDERS, won.proclaim(KEY).header().group());
             assertRefused(
                     Reason.UNSUPPORTED, () -> won.fenced().keyspace("default").put(KEY, VALUE));
+            Finished across = run("put --fence " + won.fence() + " k v", "").expect(1);
+            assertTrue(has("the fence is from another group", across), across::toString);
         }
     }
 
@@ -281,7 +283,7 @@ class GroupClientIT {
     void kvctlShowsGroupsAndMovesTheLeaderOfOne() {
         for (String command :
                 List.of("group list", "status", "top --interval 100ms", "group describe 2")) {
-            awaitShows("^2 +orders +raft +n[123] ", command);
+            awaitShows("^2 +orders +" + Distribution.engine() + " +n[123] ", command);
             awaitShows(
                     "\"group\":2,\"keyspace\":\"orders\"",
                     command + (command.startsWith("top") ? " --count 1" : "") + " -o json");

@@ -1,0 +1,46 @@
+package io.quorate.cli;
+
+import io.quorate.client.KvException;
+import io.quorate.client.core.Reason;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A refusal for which the usual words of its reason would mislead.
+ *
+ * @param sign the member's words that tell it from others of that reason
+ * @param what what went wrong
+ * @param next what to do now
+ */
+record SpecialCase(Reason reason, String sign, String what, String next) {
+
+    private static final List<SpecialCase> ALL =
+            List.of(
+                    new SpecialCase(
+                            Reason.UNSUPPORTED,
+                            "quorum keyspace",
+                            "the member does not support this request",
+                            "See docs/quorum.md"),
+                    new SpecialCase(
+                            Reason.UNSUPPORTED,
+                            "the lock of the fence",
+                            "the fence is from another group",
+                            "Give the lock and the write the same --keyspace"),
+                    new SpecialCase(
+                            Reason.KEYSPACE_FULL,
+                            "as many as it may",
+                            "there is no room for another keyspace",
+                            "Delete one first; see 'kvctl keyspace list'"),
+                    new SpecialCase(
+                            Reason.NO_LEADER,
+                            "no leader of group",
+                            "the keyspace's group has no leader at the moment",
+                            "See 'kvctl group list'"));
+
+    static Optional<SpecialCase> of(KvException why) {
+        return ALL.stream()
+                .filter(one -> one.reason == why.reason() && why.facts().contains(one.sign))
+                .findFirst();
+    }
+}
