@@ -100,7 +100,7 @@ class ConsoleIT {
 
         paused.pause();
         browser.await(text("state", "no leader"));
-        String sinceTheLastLeader = textOf("events") + ".split('leads in term')[0]";
+        String sinceTheLastLeader = textOf("events") + ".split(/leads in (?:term|ballot)/)[0]";
         browser.await(sinceTheLastLeader + ".includes('stands for election')");
         browser.screenshot(pictures.resolve("console-election.png"));
         browser.go(page(shown));

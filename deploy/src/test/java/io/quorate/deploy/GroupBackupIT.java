@@ -24,8 +24,9 @@ class GroupBackupIT {
                 Distribution.freshDirectory("groups-backup").resolve("backup.qs").toString();
         try (var cluster = LocalCluster.started("groups-saved", 1);
                 var client = PatientClient.of(cluster.endpoints())) {
+            OwnGroup.create(client, KEYSPACES.get(1));
+            OwnGroup.createWithOtherEngine(client, KEYSPACES.get(2));
             for (String name : KEYSPACES) {
-                if (!name.equals("default")) OwnGroup.create(client, name);
                 client.keyspace(name).put(KEY, Bytes.utf8("saved " + name));
             }
             Finished saved = cluster.kvctl(0, "snapshot", "save", "--up-to-date", backup);

@@ -44,9 +44,10 @@ class GroupsIT {
     }
 
     private void create(KvClient client) {
-
         List<String> names = IntStream.range(0, GROUPS).mapToObj(i -> "space-" + i).toList();
-        for (String name : names) OwnGroup.create(client, name);
+        for (String name : names.subList(0, GROUPS / 2)) OwnGroup.create(client, name);
+        for (String name : names.subList(GROUPS / 2, GROUPS))
+            OwnGroup.createWithOtherEngine(client, name);
         for (String name : names) writers.put(name, new RecordingWriter(client.keyspace(name), 1));
         awaitWritesInAll();
     }

@@ -20,10 +20,19 @@ public final class OwnGroup {
      * Returns a client of the new keyspace. Waits until a new cluster has agreed on its version.
      */
     public static KvClient create(KvClient patient, String name) {
+        return create(patient, name, "");
+    }
+
+    /** The same with the engine that group 1 does not have. */
+    static KvClient createWithOtherEngine(KvClient patient, String name) {
+        return create(patient, name, Distribution.engine().equals("raft") ? "paxos" : "raft");
+    }
+
+    private static KvClient create(KvClient patient, String name, String engine) {
         long end = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
             try {
-                patient.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+                patient.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE, engine);
                 return patient.keyspace(name);
             } catch (KvException why) {
                 if (why.reason() == Reason.KEYSPACE_EXISTS) return patient.keyspace(name);

@@ -170,7 +170,7 @@ class RefusedStartIT {
         Path dataDir = copyOfUsed("later-version");
         Path identity = dataDir.resolve("identity");
         Files.writeString(
-                identity, Files.readString(identity).replaceFirst("format 1", "format 999"));
+                identity, Files.readString(identity).replaceFirst("format \\d+", "format 999"));
         refuses(dataDir, "n1", used.member(), "later version");
     }
 

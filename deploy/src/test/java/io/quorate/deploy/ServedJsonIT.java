@@ -59,7 +59,7 @@ class ServedJsonIT {
         List<String> made = new ArrayList<>();
         List<String> page = Files.readAllLines(PAGE, UTF_8);
         int examples = 0;
-        try (var cluster = LocalCluster.started("served-json", 1)) {
+        try (var cluster = LocalCluster.started("served-json", 1, "--engine", "raft")) {
             cluster.awaitLeader();
             boolean isServed = false;
             for (int i = 0; i < page.size(); ) {

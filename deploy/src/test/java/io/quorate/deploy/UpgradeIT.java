@@ -37,7 +37,7 @@ class UpgradeIT {
     @Timeout(900)
     void nothingIsLostFromTheFirstReleaseToThisOneAndAMemberMayGoBackUntilAllAreUpgraded() {
         Path first = Release.home(Release.FIRST);
-        try (var cluster = LocalCluster.of("upgrade", 3)) {
+        try (var cluster = LocalCluster.of("upgrade", 3, "--engine", "raft")) {
             for (KvdProcess node : cluster.nodes()) node.install(first);
             cluster.calmDown();
             cluster.startAll();

@@ -81,8 +81,8 @@ final class NodeEvents implements Observer {
                 metrics.repairs().holeFound();
                 log.error(
                         "mending: the journal has lost records after entry {}. The other members"
-                                + " send the log again, and this node does not vote until it has an"
-                                + " entry of term {}. Do not trust its disk",
+                                + " send the log again, and this node does not vote until it has"
+                                + " caught up with a leader of term {} or later. Do not trust its disk",
                         found.last().index(),
                         found.round());
             }

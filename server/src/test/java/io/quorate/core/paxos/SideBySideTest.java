@@ -53,12 +53,14 @@ class SideBySideTest {
 
     @Test
     void paxosAnswersSoonerWhenMessagesAreLost() {
-        assertTrue(p99UnderLoss(PAXOS) < p99UnderLoss(RAFT));
+        for (int seed = 1; seed <= 5; seed++) {
+            assertTrue(p99UnderLoss(PAXOS, seed) < p99UnderLoss(RAFT, seed), "seed " + seed);
+        }
     }
 
-    private static int p99UnderLoss(EngineKind kind) {
+    private static int p99UnderLoss(EngineKind kind, int seed) {
         Parliament house = house(kind, 3);
-        var random = new SplittableRandom(1);
+        var random = new SplittableRandom(seed);
         house.loss = (_, _, _) -> random.nextInt(100) < 2;
         List<Integer> millis = answerMillis(house, 10_000);
         shown("2% loss, median ms", kind, millis.get(5_000));
