@@ -151,6 +151,14 @@ final class GroupCallsTest {
     }
 
     @Test
+    void aRefusalNamesTheGroupThatHasNoLeaderAndOthersGoOn() {
+        var third = KvGrpc.newBlockingStub(in("3"));
+        var why = assertThrows(StatusRuntimeException.class, () -> third.put(to("more").build()));
+        assertTrue(why.getMessage().contains("no leader of group 3"), why::getMessage);
+        assertEquals(2, put(2, to("orders")).getGroup());
+    }
+
+    @Test
     void aGroupEndsWithItsKeyspaceAndTheNextOneOutlivesARestart() throws Exception {
         put(2, to("orders"));
         KeyspacesGrpc.newBlockingStub(in("2"))
