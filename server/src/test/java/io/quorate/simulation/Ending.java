@@ -87,7 +87,9 @@ final class Ending {
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
         settling(groups.first()).demandProgress("a healed majority");
         if (cluster.caution().areMembersFixed()) {
-            groups.homes().forEach(group -> settling(group).demandProgress("a healed majority"));
+            for (SimulatedGroup group : groups.homes()) {
+                if (isKnownToAll(core, group)) settling(group).demandProgress("a healed majority");
+            }
         }
         heal(List.copyOf(cluster.hosts()));
         world.event("all healed", Trace.NOBODY, 0, "");
@@ -115,6 +117,15 @@ final class Ending {
             ids.add(host.id());
         }
         return core;
+    }
+
+    /** A node hears of a group from the leader of group 1, which may be outside the majority. */
+    private static boolean isKnownToAll(List<SimulatedHost> hosts, SimulatedGroup group) {
+        return hosts.stream()
+                        .flatMap(host -> host.storage().roster().homes().stream())
+                        .filter(home -> home.group().equals(group.id()))
+                        .count()
+                == hosts.size();
     }
 
     private static List<String> names(List<SimulatedHost> hosts) {
