@@ -24,22 +24,11 @@ read_numbers 'warmup seconds clients' "$@"
 [[ -n $other ]] || fail "the first argument must be the directory of a distribution"
 ((seconds >= 10)) || fail "--seconds must be at least 10"
 
-# Side 0 is this build, and side 1 the other. Side s has the processes 4s to 4s + 3: three nodes,
-# and the load.
-homes=("$home" "$other")
-addresses=()
+# Side 0 is this build, and side 1 the other.
+# shellcheck source=deploy/bench/sides.sh
+source "$bench_here/sides.sh"
+homes[1]=$other
 readonly KEYS=10000
-
-start_side() {
-    local side=$1 i
-    local home=${homes[side]} base=$((base + 100 * side)) work=$work/$side
-    mkdir "$work"
-    for i in 0 1 2; do start_node "$i"; done
-    for i in 0 1 2; do await_ready "$i"; done
-    addresses[side]=$(address 0),$(address 1),$(address 2)
-}
-
-signal() { kill "-$1" "${pids[@]:4 * $2:4}" 2>/dev/null || true; }
 
 # The clock ticks of processor time that these processes have used.
 ticks() {
@@ -57,14 +46,7 @@ note_ticks() {
 
 # Lets the sides take turns until the shell's clock shows second $1.
 take_turns() {
-    local side
-    while ((SECONDS < $1)); do
-        for side in 0 1; do
-            signal STOP $((1 - side))
-            signal CONT "$side"
-            sleep 0.4
-        done
-    done
+    while ((SECONDS < $1)); do take_turn 0.4; done
 }
 
 measure() {
@@ -97,7 +79,6 @@ measure() {
 prepare
 warn_if_busy
 start_side 1
-pids=('' '' '' '' "${pids[@]}")
 start_side 0
 measure put
 measure get --no-load
