@@ -30,7 +30,7 @@ record SpecialCase(Reason reason, String sign, String what, String next) {
                     new SpecialCase(
                             Reason.KEYSPACE_FULL,
                             "as many as it may",
-                            "there is no room for another keyspace",
+                            "there is no room for another keyspace of this kind",
                             "Delete one first; see 'kvctl keyspace list'"),
                     new SpecialCase(
                             Reason.NO_LEADER,

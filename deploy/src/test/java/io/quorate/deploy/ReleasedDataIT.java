@@ -29,6 +29,7 @@ class ReleasedDataIT {
 
     @BeforeAll
     static void unpack() {
+        Tool.of("xz", "xz-utils");
         released = Distribution.freshDirectory("released-data");
         Path archive = Distribution.project().resolve(ARCHIVE);
         Machine.run("tar", "--no-same-owner", "-xf", archive.toString(), "-C", released.toString());

@@ -82,7 +82,8 @@ final class NodeEvents implements Observer {
                 log.error(
                         "mending: the journal has lost records after entry {}. The other members"
                                 + " send the log again, and this node does not vote until it has"
-                                + " caught up with a leader of term {} or later. Do not trust its disk",
+                                + " caught up with a leader of term {} or later. Do not trust its"
+                                + " disk",
                         found.last().index(),
                         found.round());
             }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.boot.KvdConfig.LeaderLease;
 import io.quorate.boot.KvdConfig.LogLevel;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.GroupId;
 import io.quorate.replica.history.HistoryKeep;
 
 import org.junit.jupiter.api.Test;
@@ -42,9 +41,6 @@ class KvdTest {
         assertEquals("127.0.0.1:7301", config.addresses().httpListen().toString());
         assertEquals(Duration.ofMillis(300), config.consensus().electionTimeout());
         assertEquals(Duration.ofMillis(50), config.consensus().heartbeat());
-        KvdConfig.Consensus ofOthers = config.consensus().of(new GroupId(2));
-        assertEquals(Duration.ofMillis(1200), ofOthers.electionTimeout());
-        assertEquals(Duration.ofMillis(200), ofOthers.heartbeat());
         assertEquals(64L << 20, config.storage().journalSegmentBytes());
         assertEquals(32L << 20, config.storage().storeCacheBytes());
         assertEquals(48L << 20, config.storage().storeMemtableBytes());

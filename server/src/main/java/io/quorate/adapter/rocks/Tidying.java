@@ -124,9 +124,9 @@ final class Tidying implements AutoCloseable {
         }
         if (!hasDeletedKeys || reclaimedBytes == 0) return;
         long ofLatest = db.getLongProperty(latest, "rocksdb.live-sst-files-size");
-        if (reclaimedBytes < ofLatest / PARTS_OF_LATEST) return;
-        waitsForRoom = true; // First, so that a view that closes meanwhile is not missed.
-        if (!hasRoomFor(ofLatest)) return;
+        // Before the look at the room, so that a view that closes meanwhile is not missed.
+        waitsForRoom = reclaimedBytes >= ofLatest / PARTS_OF_LATEST;
+        if (!waitsForRoom || !hasRoomFor(ofLatest)) return;
         waitsForRoom = false;
         hasDeletedKeys = false;
         reclaimedBytes = 0;

@@ -1,0 +1,23 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.quorate.core.engine.GroupId;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+final class KvdConfigTest {
+
+    @Test
+    void otherGroupsThanTheFirstMultiplyTheDefaultTimes() {
+        var run = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(List.of(), Map.of()));
+        KvdConfig.Consensus ofOthers = run.config().consensus().of(new GroupId(2));
+        assertEquals(Duration.ofMillis(1200), ofOthers.electionTimeout());
+        assertEquals(Duration.ofMillis(200), ofOthers.heartbeat());
+    }
+}
