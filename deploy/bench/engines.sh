@@ -8,7 +8,8 @@ Usage: engines.sh [--rounds 9] [--seconds 4] [--warmup 60] [--clients 64]
 
 Measures unary puts on three nodes under Raft and on three under Paxos. The two clusters take turns
 of one second, and the other stands still meanwhile. --seconds and --warmup count the time of each.
-Prints the median and the range of the rounds.
+Prints the median and the range of the rounds. The slowest answers are those that span a turn, so
+it leaves them out.
 
 Needs 'mvn -q -DskipTests package' first, jq and curl.
 END
@@ -55,7 +56,7 @@ jq -rn --slurpfile raft "$work/0/load.jsonl" --slurpfile paxos "$work/1/load.jso
     def rounds: map(select(.phase == "round"));
     def spread(f): map(f) | sort | "\(.[length / 2 | floor]) (\(.[0]) to \(.[-1]))";
     def figures: "\(spread(2 * .per_second | round)) puts/s, p50 \(spread(.p50_ms)) ms, "
-        + "p99 \(spread(.p99_ms)) ms, \(map(.errors) | add) errors in \(length) rounds";
+        + "\(map(.errors) | add) errors in \(length) rounds";
     ($raft | rounds) as $raft | ($paxos | rounds) as $paxos
     | "raft: \($raft | figures)", "paxos: \($paxos | figures)",
         "paxos in percent of raft, round by round: "
