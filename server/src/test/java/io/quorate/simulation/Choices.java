@@ -59,6 +59,11 @@ final class Choices {
         if (proposals.isEmpty() && base.index() > last.index()) last = base;
     }
 
+    /** Whether a slot is the end of the backup, which no vote of this group has chosen. */
+    boolean isBase(long slot) {
+        return slot == (chosen.isEmpty() ? last() : chosen.firstKey() - 1);
+    }
+
     /** All slots up to this one are chosen. */
     long last() {
         return last.index();

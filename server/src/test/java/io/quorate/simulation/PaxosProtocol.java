@@ -144,7 +144,7 @@ final class PaxosProtocol implements Protocol, Electorate {
 
     @Override
     public LongUnaryOperator chains(int node) {
-        return slot -> chainOf(node, choices.at(slot).applied());
+        return slot -> choices.isBase(slot) ? 0 : chainOf(node, choices.at(slot).applied());
     }
 
     @Override
