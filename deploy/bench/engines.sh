@@ -50,6 +50,7 @@ for side in 0 1; do start_load_of "$side"; done
 run_phase warmup "$warmup"
 for ((round = 0; round < rounds; round++)); do run_phase round "$seconds"; done
 run_phase end 2
+signal CONT 0
 
 # A load's clock goes on while it stands still, which is half of the time.
 jq -rn --slurpfile raft "$work/0/load.jsonl" --slurpfile paxos "$work/1/load.jsonl" '
