@@ -309,6 +309,16 @@ public final class Routing {
         lookForSilent();
     }
 
+    /**
+     * A write has ended at an endpoint without an answer. If that was silent before, the next call
+     * begins behind it. Otherwise it would hide all later silent ones, even those that are back.
+     */
+    void swallowedWrite(Endpoint endpoint) {
+        if (book.isSilent(endpoint) && endpoint.index() < configured) {
+            preferred = (endpoint.index() + 1) % configured;
+        }
+    }
+
     /** How long a connection to an endpoint may take before another one is asked. */
     long connectPatienceNanos(Endpoint endpoint) {
         return book.isSilent(endpoint) && !isLeader(endpoint)
