@@ -271,9 +271,6 @@ public final class CallMachine {
         String overdue = sent == Sent.MAYBE ? "no answer in time" : "no connection in time";
         String what = state == State.ABANDONING && !cancelled ? overdue : message;
         problems.silent(asked, what);
-        if (!cancelled && kind == CallKind.WRITE && sent == Sent.MAYBE) {
-            routing.swallowedWrite(asked);
-        }
         if (!cancelled) routing.failed(asked);
         if (mayComeTwice() && sent == Sent.MAYBE) mayBeDone = true;
         if (kind == CallKind.WRITE && sent == Sent.MAYBE) {

@@ -58,6 +58,9 @@ public final class Routing {
     private String leaderNode = "";
     private int preferred;
 
+    /** Silent endpoints are asked in turn, so that one that hangs hides none that is back. */
+    private int firstOfSilent;
+
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
 
@@ -190,13 +193,17 @@ public final class Routing {
         boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasStrangers());
         boolean knowsLeader = leader != null && book.has(leader);
         if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
-        Optional<Endpoint> next = nextOf(tried | book.silent(), anywhere);
-        return next.isPresent() ? next : nextOf(tried, anywhere);
+        return nextOf(tried, anywhere);
     }
 
-    private Optional<Endpoint> nextOf(long excluded, boolean anywhere) {
+    private Optional<Endpoint> nextOf(long tried, boolean anywhere) {
+        Optional<Endpoint> next = nextFrom(preferred, tried | book.silent(), anywhere);
+        return next.isPresent() ? next : nextFrom(firstOfSilent, tried, anywhere);
+    }
+
+    private Optional<Endpoint> nextFrom(int first, long excluded, boolean anywhere) {
         for (int i = 0; i < configured; i++) {
-            Endpoint candidate = book.get((preferred + i) % configured);
+            Endpoint candidate = book.get((first + i) % configured);
             if (isUntried(candidate, excluded)) return Optional.of(candidate);
         }
         for (int i = configured; i < book.size(); i++) {
@@ -208,8 +215,7 @@ public final class Routing {
 
     /** The member that a watch asks next. Any will do; those that answered last come first. */
     Optional<Endpoint> nextOfAll(long tried) {
-        Optional<Endpoint> next = nextOf(tried | book.silent(), true);
-        return next.isPresent() ? next : nextOf(tried, true);
+        return nextOf(tried, true);
     }
 
     /** A random time between half of the given one and all of it. */
@@ -306,17 +312,8 @@ public final class Routing {
         notLeading(endpoint);
         book.noteSilent(endpoint);
         if (endpoint.index() == preferred) preferred = (preferred + 1) % configured;
+        if (endpoint.index() < configured) firstOfSilent = (endpoint.index() + 1) % configured;
         lookForSilent();
-    }
-
-    /**
-     * A write has ended at an endpoint without an answer. If that was silent before, the next call
-     * begins behind it. Otherwise it would hide all later silent ones, even those that are back.
-     */
-    void swallowedWrite(Endpoint endpoint) {
-        if (book.isSilent(endpoint) && endpoint.index() < configured) {
-            preferred = (endpoint.index() + 1) % configured;
-        }
     }
 
     /** How long a connection to an endpoint may take before another one is asked. */

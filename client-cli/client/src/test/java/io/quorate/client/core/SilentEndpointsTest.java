@@ -17,7 +17,6 @@ final class SilentEndpointsTest {
         List<Endpoint> all = routing.configured();
         routing.failed(all.get(2));
         routing.failed(all.get(1));
-        routing.swallowedWrite(all.get(1));
         long hasRefused = 1L << all.getFirst().index();
         assertEquals(Optional.of(all.get(2)), routing.next(CallKind.WRITE, hasRefused));
     }
