@@ -99,8 +99,11 @@ final class Ending {
         each(this::demandMembers);
         each(group -> settling(group).demandRest());
         if (world.swarm().hasGroups() && random.nextInt(RUNS_A_TURNOVER) == 0) {
+            // A change of the members may still be under way, and a node that leaves writes no
+            // more.
+            Set<NodeId> staying = members().target().voters().keySet();
             cluster.shuffled(random).stream()
-                    .filter(host -> members().voters().contains(host.id()) && !host.isGone())
+                    .filter(host -> staying.contains(host.id()) && !host.isGone())
                     .findFirst()
                     .ifPresent(settling(groups.first())::demandTurnover);
         }
