@@ -191,6 +191,11 @@ final class NodeEvents implements Observer {
                 digests.replaced();
                 log.info("this node has received sound data, and serves reads again");
             }
+            case DigestEvent.Acquitted _ -> {
+                digests.acquitted();
+                log.info(
+                        "this node has read all its data, found no damage, and serves reads again");
+            }
             case DigestEvent.Scrubbed(long bytes, long nanos, var result) -> {
                 switch (result) {
                     case SOUND -> digests.scrubbed(bytes);

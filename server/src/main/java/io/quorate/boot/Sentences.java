@@ -114,6 +114,8 @@ final class Sentences implements Observer {
                             Kind.ALARM,
                             "this node's data is wrong: it serves no reads until the data is"
                                     + " replaced");
+            case DigestEvent.Acquitted _ ->
+                    tell(Kind.SNAPSHOT, "this node has found its data sound");
             case DigestEvent.Replaced _ -> tell(Kind.SNAPSHOT, "this node has sound data again");
             case DigestEvent.Scrubbed scrubbed -> {
                 switch (scrubbed.result()) {

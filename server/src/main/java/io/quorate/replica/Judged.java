@@ -15,7 +15,8 @@ record Judged(
         Proposing writes,
         Snapshotting snapshots,
         KeyValueMachine state,
-        Runnable conceal)
+        Runnable conceal,
+        Runnable reveal)
         implements Digests.Owner {
 
     @Override
@@ -41,6 +42,11 @@ record Judged(
     @Override
     public void condemned() {
         conceal.run();
+    }
+
+    @Override
+    public void acquitted() {
+        reveal.run();
     }
 
     @Override

@@ -96,7 +96,8 @@ public final class Replica implements Resident {
                 new Snapshotting(group, ports, limits, rates, engine, this.new Snapshotted());
         this.compaction =
                 new Compaction(group, ports.durability(), ports.flusher(), limits, snapshots);
-        var judged = new Judged(group, ports, writes, snapshots, state, this::conceal);
+        var judged =
+                new Judged(group, ports, writes, snapshots, state, this::conceal, this::reveal);
         this.digests =
                 new Digests(
                         self,
@@ -267,7 +268,6 @@ public final class Replica implements Resident {
 
     /** Hands over the leadership if this node cannot do its work. Nobody waits for the result. */
     private void handOverIfUnfit() {
-
         fitness.leads(nowNanos, bearings.commitIndex(), bearings.lastIndex());
         switch (fitness.next(nowNanos, bearings.round())) {
             case LEAD_ON -> {}
@@ -333,7 +333,7 @@ public final class Replica implements Resident {
             fitness.applied();
             state.moveTo(store);
             digests.installed();
-            fitness.sound();
+            reveal();
             ports.watches().installed();
             removal.installed();
             applying.skipTo(manifest.applied().index());
@@ -374,6 +374,11 @@ public final class Replica implements Resident {
         ports.watches().condemned();
         snapshots.stopSending();
         abandon(new Failure.OutcomeUnknown("this member's data is wrong"));
+    }
+
+    private void reveal() {
+        fitness.sound();
+        ports.watches().acquitted();
     }
 
     private void abandon(Failure failure) {

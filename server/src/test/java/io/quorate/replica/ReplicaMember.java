@@ -347,6 +347,7 @@ final class ReplicaMember implements Durability, Observer {
     public void digest(DigestEvent event) {
         switch (event) {
             case DigestEvent.Condemned _ -> isCondemned = true;
+            case DigestEvent.Acquitted _ -> isCondemned = false;
             case DigestEvent.Replaced _ -> {
                 isCondemned = false;
                 hasBeenReplaced = true;

@@ -47,6 +47,7 @@ final class Soundness {
                 isCondemned = false;
                 world.saw(Situation.STATE_REPLACED);
             }
+            case DigestEvent.Acquitted _ -> isCondemned = false;
             case DigestEvent.Scrubbed(long _, long _, var result) -> {
                 if (result == DigestEvent.Result.ROTTEN) world.saw(Situation.ROT_FOUND_BY_A_SCRUB);
             }

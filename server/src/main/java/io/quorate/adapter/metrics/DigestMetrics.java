@@ -101,6 +101,11 @@ public final class DigestMetrics {
             repairs.replaced();
         }
 
+        /** This node's state was only doubted, and is sound. */
+        public void acquitted() {
+            isUnsound = false;
+        }
+
         /** A scrub has read the whole store, and found no damage. */
         public void scrubbed(long bytes) {
             scrubs.increment();

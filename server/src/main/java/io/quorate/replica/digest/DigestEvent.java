@@ -24,6 +24,9 @@ public sealed interface DigestEvent {
     /** This node replaced its state with a correct one. */
     record Replaced() implements DigestEvent {}
 
+    /** This node doubted its state after a restart, and a scrub has found all rows sound. */
+    record Acquitted() implements DigestEvent {}
+
     /**
      * A scrub of the store has ended.
      *

@@ -57,6 +57,9 @@ public final class Digests implements Timed {
         /** Stops showing the state. */
         void condemned();
 
+        /** Shows the same state again. */
+        void acquitted();
+
         /** Reports an event. */
         void event(DigestEvent event);
     }
@@ -84,6 +87,17 @@ public final class Digests implements Timed {
         }
     }
 
+    /** What this process knows about the rows of its store. */
+    private enum Rows {
+        UNREAD,
+        /**
+         * Not read yet, and an earlier process has reported damage, perhaps in an earlier state.
+         */
+        DOUBTED,
+        SOUND,
+        ROTTEN
+    }
+
     private static final SortedSet<NodeId> NOBODY =
             Collections.unmodifiableSortedSet(new TreeSet<>());
 
@@ -100,7 +114,7 @@ public final class Digests implements Timed {
     private final Collecting collecting = new Collecting();
     private final List<Asking> asking = new ArrayList<>();
 
-    private boolean isRotten;
+    private Rows rows = Rows.UNREAD;
     private long installedIndex;
 
     /** The members whose states are right, if this one has to be replaced; otherwise empty. */
@@ -143,7 +157,11 @@ public final class Digests implements Timed {
 
     /** Whether the state may be shown, as far as this node knows. */
     public boolean isSound() {
-        return !isRotten && !isGivenUp();
+        return !isDamaged() && !isGivenUp();
+    }
+
+    private boolean isDamaged() {
+        return rows == Rows.DOUBTED || rows == Rows.ROTTEN;
     }
 
     /** Whether this state is waiting to be replaced. No entries are applied to it. */
@@ -292,12 +310,12 @@ public final class Digests implements Timed {
      * Applies the verdict to this node. Reports that arrived with a snapshot describe the state
      * before it, so they do not count. If this node is unsound without a majority against it, it
      * has reported the damage itself. After a restart it may have forgotten that, so it reports the
-     * damage again until its state is replaced.
+     * damage again until it has read its rows.
      */
     private void takeToHeart() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Unsound(var nodes, var alike))) return;
         if (!nodes.contains(self) || state.digestReports().index() <= installedIndex) return;
-        isRotten |= alike.isEmpty();
+        if (alike.isEmpty() && rows == Rows.UNREAD) rows = Rows.DOUBTED;
         majority = alike;
     }
 
@@ -312,7 +330,7 @@ public final class Digests implements Timed {
 
     private Said said() {
         var comes = new Said.Comes(state.revision(), state.digest());
-        return isRotten ? new Said.Damaged(Optional.of(comes)) : comes;
+        return isDamaged() ? new Said.Damaged(Optional.of(comes)) : comes;
     }
 
     private void tell(long index) {
@@ -343,16 +361,20 @@ public final class Digests implements Timed {
 
     private void scrubbed(DigestEvent.Scrubbed over) {
         owner.event(over);
-        if (over.result() != DigestEvent.Result.ROTTEN) return;
+        if (over.result() == DigestEvent.Result.BROKEN_OFF || rows == Rows.ROTTEN) return;
         boolean wasSound = isSound();
-        isRotten = true;
-        if (wasSound) condemn();
+        rows = over.result() == DigestEvent.Result.SOUND ? Rows.SOUND : Rows.ROTTEN;
+        if (wasSound && !isSound()) condemn();
+        if (!wasSound && isSound()) {
+            owner.event(new DigestEvent.Acquitted());
+            owner.acquitted();
+        }
     }
 
-    /** A snapshot has replaced the state. */
+    /** A snapshot has replaced the state. Its rows were checked before. */
     public void installed() {
         if (!isSound()) owner.event(new DigestEvent.Replaced());
-        isRotten = false;
+        rows = Rows.SOUND;
         majority = NOBODY;
         asked = Optional.empty();
         askingForState.reset();

@@ -155,10 +155,12 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Unsound());
     }
 
-    /**
-     * Ends the watches of deleted keyspaces when their turn comes, even if they also wait for
-     * something else.
-     */
+    /** The state may be shown again. */
+    public void acquitted() {
+        isCondemned = false;
+    }
+
+    /** Ends the watches of deleted keyspaces in their turn, whatever else they wait for. */
     private void endDeleted() {
         for (Watcher watcher : watchers.values()) {
             boolean waits =
@@ -177,7 +179,6 @@ public final class WatchHub {
      */
     public void installed() {
         endDeleted();
-        isCondemned = false;
         if (watchers.isEmpty()) return;
         ChangeId missed = ChangeId.first(revision + 1);
         restart();

@@ -18,6 +18,7 @@ import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
+import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 
@@ -27,15 +28,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One follower of three, n1, of whom n2 leads and n3 is silent. */
+/** One follower of three, n1, of whom n2 leads. */
 class DigestsTest {
 
     private static final NodeId SELF = new NodeId("n1");
     private static final NodeId LEADER = new NodeId("n2");
-    private static final NodeId SILENT = new NodeId("n3");
+    private static final NodeId THIRD = new NodeId("n3");
     private static final Members MEMBERS =
-            Members.withoutAddresses(List.of(SELF, LEADER, SILENT), List.of());
+            Members.withoutAddresses(List.of(SELF, LEADER, THIRD), List.of());
 
+    private static final Said SOUND = new Said.Comes(1, new Digest(1, 1));
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final DigestLimits LIMITS =
+            new DigestLimits(SECOND_NANOS, 1 << 20, SECOND_NANOS);
+
+    private final List<DigestScan> scans = new ArrayList<>();
+    private final List<String> shown = new ArrayList<>();
     private final List<DigestMessage> told = new ArrayList<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final Digests digests =
@@ -43,9 +51,9 @@ class DigestsTest {
                     SELF,
                     new Following(),
                     state,
-                    (scan, bytes) -> {},
-                    new DigestLimits(1_000_000_000L, 0, 0),
-                    DigestLimits.NEVER.newScrubRate(),
+                    (scan, _) -> scans.add(scan),
+                    LIMITS,
+                    LIMITS.newScrubRate(),
                     Share.of(1),
                     new Telling());
 
@@ -59,9 +67,9 @@ class DigestsTest {
         }
         state.moveTo(another);
         digests.installed();
-        compare(5);
+        compare(5, SOUND);
         assertTrue(digests.isSound());
-        compare(6);
+        compare(6, SOUND);
         assertFalse(digests.isSound(), "it is of this state");
     }
 
@@ -76,6 +84,33 @@ class DigestsTest {
         assertEquals(List.of(new DigestMessage(2, damaged)), told);
     }
 
+    /** The report may be about a state that a snapshot replaced just before the restart. */
+    @Test
+    void aSoundScrubEndsTheDoubtThatARestartLeft() {
+        state.apply(List.of(Entry.command(1, 1, putting(1))));
+        compare(1);
+        scrub();
+        assertTrue(digests.isSound());
+        compare(2);
+        assertEquals(List.of("hidden", "shown"), shown, "its reports of meanwhile do not count");
+    }
+
+    @Test
+    void aReportFromBeforeTheRestartDoesNotOutweighASoundScrub() {
+        state.apply(List.of(Entry.command(1, 1, putting(1))));
+        scrub();
+        compare(1);
+        assertTrue(digests.isSound());
+    }
+
+    private void scrub() {
+        digests.tick(0);
+        digests.tick(SECOND_NANOS);
+        DigestScan scan = scans.getFirst();
+        while (scan.readOn(Long.MAX_VALUE)) {}
+        digests.read(SECOND_NANOS, scan, Scrubbing.Progress.OVER);
+    }
+
     private static Bytes putting(long value) {
         return CommandCodec.encode(
                 new Command.Put(1, Bytes.utf8("k"), Bytes.utf8(Long.toString(value))));
@@ -83,14 +118,17 @@ class DigestsTest {
 
     /** The next entry says that the follower was damaged as an earlier one left it. */
     private void compare(long reported) {
-        Said sound = new Said.Comes(1, new Digest(1, 1));
+        compare(reported, new Said.Silent());
+    }
+
+    private void compare(long reported, Said ofThird) {
         var reports =
                 new DigestReports(
                         reported,
                         List.of(
                                 new DigestReport(SELF, Weight.VOTER, new Said.Damaged()),
-                                new DigestReport(LEADER, Weight.VOTER, sound),
-                                new DigestReport(SILENT, Weight.VOTER, new Said.Silent())));
+                                new DigestReport(LEADER, Weight.VOTER, SOUND),
+                                new DigestReport(THIRD, Weight.VOTER, ofThird)));
         long index = state.applied().index() + 1;
         Bytes command = CommandCodec.encode(new Command.CompareDigests(reports));
         state.apply(List.of(Entry.command(1, index, command)));
@@ -153,7 +191,14 @@ class DigestsTest {
         }
 
         @Override
-        public void condemned() {}
+        public void condemned() {
+            shown.add("hidden");
+        }
+
+        @Override
+        public void acquitted() {
+            shown.add("shown");
+        }
 
         @Override
         public void event(DigestEvent event) {}
