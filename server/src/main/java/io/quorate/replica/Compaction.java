@@ -68,7 +68,8 @@ final class Compaction {
     void applied(Entry entry) {
         tail.applied(entry, receivers.snapshotBytes());
         appliedBytesSinceFlush += entry.bytes();
-        if (appliedBytesSinceFlush >= limits.flushBytes() || entry.index() == overdueIndex) flush();
+        if (appliedBytesSinceFlush >= limits.flushBytes() || entry.index() == overdueIndex)
+            flushUpTo(entry.index());
     }
 
     /** Gives up the entries that the node's journal has left far behind. */
@@ -76,15 +77,15 @@ final class Compaction {
         tail.overtaken(backlog, receivers.snapshotBytes());
         lastOfBacklog = backlog.indexBehind(0);
         overdueIndex = backlog.indexBehind(limits.flushBytes());
-        if (overdueIndex > durableApplied) flush();
+        if (overdueIndex > durableApplied) flushUpTo(overdueIndex);
         release();
     }
 
-    private void flush() {
+    private void flushUpTo(long index) {
         if (isFlushing) return;
         isFlushing = true;
         appliedBytesSinceFlush = 0;
-        flusher.flush();
+        flusher.flushUpTo(index);
     }
 
     void flushed(LogId durable) {

@@ -3,6 +3,9 @@ package io.quorate.replica;
 /** Makes the state machine's applied state durable, off the loop. */
 public interface Flusher {
 
-    /** Begins a flush; {@link Arrival.Flushed} answers. Never called while one is under way. */
-    void flush();
+    /**
+     * Begins a flush, unless the store has already made an entry durable by itself. {@link
+     * Arrival.Flushed} answers in both cases. Never called while one is under way.
+     */
+    void flushUpTo(long index);
 }

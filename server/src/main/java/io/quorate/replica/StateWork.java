@@ -93,11 +93,12 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
     }
 
     @Override
-    public void flush() {
+    public void flushUpTo(long index) {
         place.post(
                 Cost.FORCE,
                 () -> {
-                    if (!shelf.flush()) place.noRoomToFlush();
+                    boolean isDurable = shelf.durableApplied().index() >= index;
+                    if (!isDurable && !shelf.flush()) place.noRoomToFlush();
                     arrivals.accept(new Arrival.Flushed(shelf.durableApplied()));
                 });
     }

@@ -57,7 +57,7 @@ class CompactionTest {
 
     private final Releases releases = new Releases();
     private final Compaction compaction =
-            new Compaction(GroupId.FIRST, releases, () -> {}, Limits.defaults(), NOBODY);
+            new Compaction(GroupId.FIRST, releases, _ -> {}, Limits.defaults(), NOBODY);
 
     /** The journal begins behind it, so nobody can go on from a snapshot that is older. */
     @Test
@@ -69,7 +69,7 @@ class CompactionTest {
     /** 400 entries of 1,000 bytes, over a tail of 20,000. */
     private List<Long> releasedWith(Compaction.Receivers receivers, boolean hasRoom) {
         Limits limits = Limits.defaults().with(20_000, SnapshotLimits.defaults());
-        var keeping = new Compaction(GroupId.FIRST, releases, () -> {}, limits, receivers);
+        var keeping = new Compaction(GroupId.FIRST, releases, _ -> {}, limits, receivers);
         keeping.room(hasRoom);
         for (int i = 1; i <= 400; i++) {
             keeping.applied(Entry.command(1, i, Bytes.wrap(new byte[1_000])));
@@ -108,7 +108,7 @@ class CompactionTest {
                 new Compaction(
                         GroupId.FIRST,
                         releases,
-                        flushes::incrementAndGet,
+                        _ -> flushes.incrementAndGet(),
                         Limits.defaults(),
                         NOBODY);
         quiet.released(3);
@@ -142,7 +142,7 @@ class CompactionTest {
     void theEightTailsOfAReceiverCountWhatOthersWrite() {
         var sending =
                 new Compaction(
-                        GroupId.FIRST, releases, () -> {}, Limits.defaults(), receivers(5, 1));
+                        GroupId.FIRST, releases, _ -> {}, Limits.defaults(), receivers(5, 1));
         sending.flushed(new LogId(1, 7));
         sending.catchUp(backlog(7, 1_023));
         sending.catchUp(backlog(7, 1_024));

@@ -229,9 +229,9 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         process.journal().release(group, index);
     }
 
-    private void flushStore() {
+    private void flushStore(long index) {
         host.burn();
-        states.flush();
+        states.flushUpTo(index);
     }
 
     @Override

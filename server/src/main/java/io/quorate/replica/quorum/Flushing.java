@@ -65,7 +65,7 @@ final class Flushing implements Timed {
         retryNanos = OptionalLong.empty();
         if (isFlushing || wantedIndex <= durableIndex || wantedIndex > appliedIndex) return;
         isFlushing = true;
-        ports.flusher().flush();
+        ports.flusher().flushUpTo(wantedIndex);
     }
 
     @Override

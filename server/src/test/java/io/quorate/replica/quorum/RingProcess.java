@@ -53,7 +53,7 @@ final class RingProcess implements Durability, Outbox {
                 new QuorumPorts(
                         this,
                         this,
-                        () -> within(20, this::flushStore),
+                        _ -> within(20, this::flushStore),
                         cluster::propose,
                         node::wallMillis,
                         note -> time.trace(() -> node + " " + note));
