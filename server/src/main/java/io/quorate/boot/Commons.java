@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.GrpcServers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.replica.Durability;
 import io.quorate.replica.node.Steward;
 
 import java.util.concurrent.Executor;
@@ -24,6 +25,7 @@ record Commons(
         NodeLoop loop,
         Steward steward,
         JournalThread journal,
+        Durability durability,
         DiskFigures figures,
         GrpcPeers peers,
         GrpcServers servers,

@@ -85,7 +85,7 @@ final class HostedGroup implements Hosted {
         StateWork work = states.work();
         var ports =
                 new ReplicaPorts(
-                        node.journal(),
+                        node.durability(),
                         node.peers().of(id),
                         work,
                         work,

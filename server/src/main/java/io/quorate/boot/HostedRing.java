@@ -72,7 +72,7 @@ final class HostedRing implements Hosted {
                 new StateThread(shelf, arrival -> node.loop().post(id, arrival), node.fatal());
         var ports =
                 new QuorumPorts(
-                        node.journal(),
+                        node.durability(),
                         node.peers().of(id),
                         states.work(),
                         change -> node.steward().rings().ask(id, change),

@@ -1,17 +1,19 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.JournalListener;
+import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.journal.Backlog;
-import io.quorate.replica.node.Mailboxes;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Brings what the journal's thread says to the loop, and its figures to the metrics. */
@@ -19,20 +21,20 @@ final class JournalPosts implements JournalListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalPosts.class);
 
-    private final Mailboxes mailboxes;
+    private final NodeLoop loop;
     private final DiskFigures figures;
     private final NodeMetrics metrics;
     private final Consumer<Throwable> fatal;
+
+    /** Those of one force reach the loop together, so that one pass takes them all. */
+    private SortedMap<GroupId, Arrival> answers = new TreeMap<>();
 
     /**
      * @param fatal told that the journal failed; it must end the process
      */
     JournalPosts(
-            Mailboxes mailboxes,
-            DiskFigures figures,
-            NodeMetrics metrics,
-            Consumer<Throwable> fatal) {
-        this.mailboxes = mailboxes;
+            NodeLoop loop, DiskFigures figures, NodeMetrics metrics, Consumer<Throwable> fatal) {
+        this.loop = loop;
         this.figures = figures;
         this.metrics = metrics;
         this.fatal = fatal;
@@ -41,18 +43,18 @@ final class JournalPosts implements JournalListener {
     @Override
     public void persisted(GroupId group, long ticket) {
         figures.changed(group);
-        mailboxes.post(group, new Arrival.Persisted(ticket));
+        answers.put(group, new Arrival.Persisted(ticket));
     }
 
     @Override
     public void fetched(GroupId group, long ticket, List<Entry> entries) {
-        mailboxes.post(group, new Arrival.Fetched(ticket, entries));
+        loop.post(group, new Arrival.Fetched(ticket, entries));
     }
 
     @Override
     public void backlog(GroupId group, Backlog backlog) {
         figures.changed(group);
-        mailboxes.post(group, new Arrival.JournalBacklog(backlog));
+        loop.post(group, new Arrival.JournalBacklog(backlog));
     }
 
     @Override
@@ -64,7 +66,7 @@ final class JournalPosts implements JournalListener {
             metrics.disk().full();
             LOG.error("the disk is full: this node refuses writes, and still serves reads");
         }
-        mailboxes.postAll(new Arrival.JournalRoom(hasRoom));
+        loop.postAll(new Arrival.JournalRoom(hasRoom));
     }
 
     @Override
@@ -74,6 +76,9 @@ final class JournalPosts implements JournalListener {
 
     @Override
     public void wrote(int persists, long bytes, long writeNanos, long forceNanos) {
+        SortedMap<GroupId, Arrival> all = answers;
+        answers = new TreeMap<>();
+        loop.run(() -> all.forEach(loop::post));
         figures.synced(forceNanos);
         metrics.disk().walWrote(bytes, writeNanos, forceNanos);
     }

@@ -31,6 +31,7 @@ import io.quorate.replica.Limits;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.node.PassPosts;
 import io.quorate.replica.node.Steward;
 
 import org.slf4j.Logger;
@@ -67,6 +68,7 @@ public final class Node implements AutoCloseable {
     private final EventLoopGroup loops;
     private final NodeLoop loop;
     private final JournalThread journal;
+    private final PassPosts posts;
     private final Hosting hosting;
     private final Commons commons;
     private final HostedGroup first;
@@ -131,6 +133,7 @@ public final class Node implements AutoCloseable {
                         storage.journal(),
                         Reserve.of(storage.directory().path(), this::isStoppedByQuota),
                         new JournalPosts(loop, figures, metrics, fatal));
+        this.posts = new PassPosts(journal::post, loop.residents()::hasTurnsLeft);
         var entrance = new Entrance(config, storage, loop.residents(), eventLoop, happenings);
         Belonging belonging = entrance.belonging();
 
@@ -169,6 +172,7 @@ public final class Node implements AutoCloseable {
                         loop,
                         steward,
                         journal,
+                        posts,
                         figures,
                         peers,
                         servers,
@@ -231,6 +235,7 @@ public final class Node implements AutoCloseable {
         isListening = true;
         loop.start(
                 now -> {
+                    posts.handOver();
                     commons.steward().look(now);
                     peers.flush();
                 });

@@ -12,7 +12,7 @@ public interface JournalListener extends JournalAnswers {
     void failed(Throwable cause);
 
     /**
-     * A batch was made durable. For metrics.
+     * A batch was made durable, and all its requests were answered.
      *
      * @param persists how many requests it answers
      * @param bytes the size of its records

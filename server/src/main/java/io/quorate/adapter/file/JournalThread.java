@@ -1,9 +1,7 @@
 package io.quorate.adapter.file;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.Durability;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalWork;
@@ -11,6 +9,7 @@ import io.quorate.replica.journal.JournalWork.Post;
 import io.quorate.replica.journal.JournalWork.Staged;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -23,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Between two batches it answers one fetch and releases old entries. While there is no room for
  * a batch, it does only that, until a segment could be prepared.
  */
-public final class JournalThread implements Durability, AutoCloseable {
+public final class JournalThread implements AutoCloseable {
 
     private final Journal journal;
     private final JournalListener listener;
@@ -61,29 +60,15 @@ public final class JournalThread implements Durability, AutoCloseable {
         return this;
     }
 
-    @Override
-    public void persist(GroupId group, Effect.Persist persist) {
-        post(new Post.Persist(group, persist));
-    }
-
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
-        post(new Post.Fetch(group, fetch));
-    }
-
-    @Override
-    public void release(GroupId group, long index) {
-        post(new Post.Release(group, index));
-    }
-
     /** Drops all records of a group that has ended and has had its last turn. */
     public void forget(GroupId group) {
-        post(new Post.Forget(group));
+        post(List.of(new Post.Forget(group)));
     }
 
-    private void post(Post post) {
+    /** Takes requests. One force serves those of one call, if they fit into a batch. */
+    public void post(List<Post> posts) {
         if (hasFailed) return;
-        arrivals.add(post);
+        arrivals.addAll(posts);
         if (isParked) wake();
     }
 

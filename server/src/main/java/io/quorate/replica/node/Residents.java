@@ -55,6 +55,7 @@ public final class Residents implements Mailboxes {
     private Optional<Arrival.Liveness> liveness = Optional.empty();
     private boolean hasRoom = true;
     private Optional<Failure> obstacle = Optional.empty();
+    private int turnsLeft;
     private int requests;
     private long refused;
 
@@ -136,7 +137,9 @@ public final class Residents implements Mailboxes {
         }
         int arrivals = 0;
         long now = begun;
-        for (int left = line.size(); left > 0 && now - begun < PASS_NANOS_MAX; left--) {
+        turnsLeft = line.size();
+        while (turnsLeft > 0 && now - begun < PASS_NANOS_MAX) {
+            turnsLeft--;
             Seat seat = line.remove();
             arrivals += seat.mailbox.size();
             turn(now, seat);
@@ -144,7 +147,13 @@ public final class Residents implements Mailboxes {
             turnTook.accept(ended - now);
             now = ended;
         }
+        turnsLeft = 0;
         return arrivals;
+    }
+
+    /** Whether a pass is under way, and other residents wait for their turn in it. */
+    public boolean hasTurnsLeft() {
+        return turnsLeft > 0;
     }
 
     /**

@@ -9,6 +9,7 @@ import io.quorate.replica.journal.Append;
 import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.journal.JournalWork.Post;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -85,7 +86,7 @@ final class JournalBenchmark {
             while (System.nanoTime() - began < 4_000_000_000L) {
                 room.acquire();
                 List<Durable> records = batch(index, entries).getFirst().records();
-                thread.persist(G1, new Effect.Persist(++ticket, records));
+                thread.post(List.of(new Post.Persist(G1, new Effect.Persist(++ticket, records))));
                 index += entries;
             }
             room.acquire(window);

@@ -12,10 +12,12 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.Durability;
 import io.quorate.replica.journal.Backlog;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.node.PassPosts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,9 +103,9 @@ class JournalThreadTest {
     @Test
     void whatWasAcknowledgedIsThereAfterAReopening() throws Exception {
         try (var thread = thread(FileDisk.open(directory))) {
-            for (int i = 1; i <= 5_000; i++) thread.persist(G1, persist(i));
+            for (int i = 1; i <= 5_000; i++) to(thread).persist(G1, persist(i));
             ears.until(new Told.Persisted(G1, 5_000));
-            thread.fetch(G1, new Effect.FetchEntries(1, 4_999, 6_000, 1 << 20));
+            to(thread).fetch(G1, new Effect.FetchEntries(1, 4_999, 6_000, 1 << 20));
             ears.until(new Told.Fetched(G1, 1, List.of(entry(4_999), entry(5_000))));
         }
         try (Journal journal = Journal.open(FileDisk.open(directory), SMALL)) {
@@ -118,8 +120,8 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         try (var thread = new JournalThread(Journal.open(disk, SMALL), ears)) {
             for (int i = 1; i <= 20; i++) {
-                thread.persist(G1, persist(i));
-                thread.persist(G2, persist(i));
+                to(thread).persist(G1, persist(i));
+                to(thread).persist(G2, persist(i));
             }
             thread.start();
             Told.Persisted first = assertInstanceOf(Told.Persisted.class, ears.next());
@@ -138,16 +140,16 @@ class JournalThreadTest {
         disk.full(true);
         try (var thread = new JournalThread(journal, ears).start()) {
             ears.until(new Told.Room(false));
-            thread.persist(G1, persist(1));
+            to(thread).persist(G1, persist(1));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
             forces = disk.forces();
             disk.failNextForce();
-            thread.persist(G1, persist(2));
+            to(thread).persist(G1, persist(2));
             IOException cause = assertInstanceOf(IOException.class, failed().cause());
             assertEquals("Input/output error", cause.getMessage());
-            thread.persist(G1, persist(3));
-            thread.fetch(G1, new Effect.FetchEntries(1, 1, 1, 1));
+            to(thread).persist(G1, persist(3));
+            to(thread).fetch(G1, new Effect.FetchEntries(1, 1, 1, 1));
         }
         assertEquals(forces + 1, disk.forces(), "a failed force is not tried again");
         assertEquals(List.of(), List.copyOf(ears.told));
@@ -161,9 +163,9 @@ class JournalThreadTest {
         try (var thread = new JournalThread(journal, ears).start()) {
             ears.until(new Told.Room(false));
             disk.failNextWrite();
-            thread.persist(G1, persist(1));
+            to(thread).persist(G1, persist(1));
             failed();
-            thread.persist(G1, persist(2));
+            to(thread).persist(G1, persist(2));
         }
         assertEquals(List.of(), List.copyOf(ears.told));
     }
@@ -171,11 +173,11 @@ class JournalThreadTest {
     @Test
     void aBrokenInvariantIsToldAsAFailure() throws Exception {
         try (var thread = thread(FileDisk.open(directory))) {
-            thread.persist(G1, persist(1));
+            to(thread).persist(G1, persist(1));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
-            thread.release(G1, 1);
-            thread.persist(G1, new Effect.Persist(2, List.of(new Durable.Truncated(1))));
+            to(thread).release(G1, 1);
+            to(thread).persist(G1, new Effect.Persist(2, List.of(new Durable.Truncated(1))));
             assertInstanceOf(InvariantViolation.class, failed().cause());
         }
     }
@@ -188,11 +190,11 @@ class JournalThreadTest {
         try (var thread = new JournalThread(journal, ears).start()) {
             ears.until(new Told.Room(false));
             int last = 2_000;
-            for (int i = 1; i <= last; i++) thread.persist(G1, persist(i));
-            thread.fetch(G1, new Effect.FetchEntries(7, 1, 1, 1));
+            for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
+            to(thread).fetch(G1, new Effect.FetchEntries(7, 1, 1, 1));
             List<Told> told = ears.until(new Told.Fetched(G1, 7, List.of(entry(1))));
             assertTrue(lastPersisted(told) > 100, "written while there was room: " + told);
-            thread.fetch(G1, new Effect.FetchEntries(8, last, last, 1));
+            to(thread).fetch(G1, new Effect.FetchEntries(8, last, last, 1));
             told = ears.until(new Told.Fetched(G1, 8, List.of()));
             assertTrue(lastPersisted(told) < last, "a full segment makes writes wait: " + told);
             disk.full(false);
@@ -213,10 +215,13 @@ class JournalThreadTest {
         var base = new LogId(9, last + 10);
         try (var thread = new JournalThread(journal, ears).start()) {
             ears.until(new Told.Room(false));
-            for (int i = 1; i <= last; i++) thread.persist(G1, persist(i));
-            thread.persist(G1, new Effect.Persist(last + 1, List.of(new Durable.Truncated(last))));
-            thread.persist(G1, new Effect.Persist(last + 2, List.of(new Durable.Rebased(base))));
-            thread.release(G1, base.index());
+            for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
+            to(thread)
+                    .persist(
+                            G1, new Effect.Persist(last + 1, List.of(new Durable.Truncated(last))));
+            to(thread)
+                    .persist(G1, new Effect.Persist(last + 2, List.of(new Durable.Rebased(base))));
+            to(thread).release(G1, base.index());
             disk.full(false);
             ears.until(new Told.Persisted(G1, last + 2));
         }
@@ -229,10 +234,10 @@ class JournalThreadTest {
     void whatWasReleasedGivesItsSegmentsBack() throws Exception {
         Journal journal = Journal.open(FileDisk.open(directory), SMALL);
         try (var thread = new JournalThread(journal, ears).start()) {
-            for (int i = 1; i <= 5_000; i++) thread.persist(G1, persist(i));
+            for (int i = 1; i <= 5_000; i++) to(thread).persist(G1, persist(i));
             ears.until(new Told.Persisted(G1, 5_000));
-            thread.release(G1, 5_000);
-            thread.fetch(G1, new Effect.FetchEntries(1, 5_000, 5_000, 1));
+            to(thread).release(G1, 5_000);
+            to(thread).fetch(G1, new Effect.FetchEntries(1, 5_000, 5_000, 1));
             ears.until(new Told.Fetched(G1, 1, List.of()));
         }
         assertEquals(SMALL.segmentBytes(), journal.bytes());
@@ -244,11 +249,15 @@ class JournalThreadTest {
         var disk = new FaultyDisk(FileDisk.open(directory));
         var thread = thread(disk);
         disk.forcesWaitFor(gate);
-        for (int i = 1; i <= 50; i++) thread.persist(G1, persist(i));
+        for (int i = 1; i <= 50; i++) to(thread).persist(G1, persist(i));
         Thread closing = Thread.ofPlatform().start(() -> close(thread));
         gate.countDown();
         closing.join();
         assertTrue(ears.told.contains(new Told.Persisted(G1, 50)), "" + ears.told);
+    }
+
+    private static Durability to(JournalThread thread) {
+        return new PassPosts(thread::post, () -> false);
     }
 
     private static void close(JournalThread thread) {
