@@ -49,6 +49,7 @@ final class EffectiveConfig {
     private static boolean isUnset(Setting setting, KvdConfig config) {
         return switch (setting) {
             case CONFIG -> true;
+            case ZONE -> config.node().zone().isEmpty();
             case JOIN -> config.cluster().join().isEmpty();
             case RESTORE_FROM -> config.cluster().restoreFrom().isEmpty();
             case INITIAL_CLUSTER -> !config.cluster().join().isEmpty();
@@ -73,6 +74,7 @@ final class EffectiveConfig {
         return switch (setting) {
             case ID -> config.id().name();
             case DATA_DIR -> config.node().dataDir().toString();
+            case ZONE -> config.node().zone();
             case INITIAL_CLUSTER -> members(config.cluster().initialMembers());
             case MOVED_TO -> members(config.addresses().movedTo());
             case JOIN ->

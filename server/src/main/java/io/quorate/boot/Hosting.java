@@ -7,11 +7,13 @@ import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.GroupReading;
 import io.quorate.adapter.metrics.RingReading;
 import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.node.Steward;
@@ -86,6 +88,11 @@ final class Hosting implements Steward.Host, Holdings {
     public void follow(Directory directory, long epoch) {
         wanted = new Roster(directory, epoch);
         thread.execute(this::catchUp);
+    }
+
+    @Override
+    public Map<NodeId, String> toldZones() {
+        return node.get().peers().directory().zones();
     }
 
     private void catchUp() {
@@ -164,6 +171,11 @@ final class Hosting implements Steward.Host, Holdings {
     @Override
     public Directory directory() {
         return node.get().steward().directory();
+    }
+
+    @Override
+    public Zones zones() {
+        return node.get().steward().zones();
     }
 
     @Override

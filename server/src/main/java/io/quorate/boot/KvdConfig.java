@@ -35,8 +35,9 @@ public record KvdConfig(
      *
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
+     * @param zone empty if the node names none
      */
-    public record Node(NodeId id, Path dataDir) {}
+    public record Node(NodeId id, Path dataDir, String zone) {}
 
     /**
      * Which cluster this node belongs to, and how it first enters it.

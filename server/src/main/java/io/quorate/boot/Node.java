@@ -306,7 +306,8 @@ public final class Node implements AutoCloseable {
                 config.addresses().advertiseClient().toString(),
                 config.advertisePeer().toString(),
                 Version.current(),
-                config.consensus().engine().word());
+                config.consensus().engine().word(),
+                config.node().zone());
     }
 
     /**

@@ -21,6 +21,12 @@ enum Setting {
             derived(),
             "The directory that holds all of the node's data; kvd makes it if it is missing."
                     + " Default: quorate-data/NAME."),
+    ZONE(
+            Group.NODE,
+            "NAME",
+            derived(),
+            "The rack or availability zone of this node. The copies of a quorum keyspace go to"
+                    + " different zones. Default: one zone for all nodes that name none."),
     INITIAL_CLUSTER(
             Group.CLUSTER,
             "N=H:P,...",

@@ -55,6 +55,7 @@ final class SettingsReader {
         var consoleWrites = read(Setting.CONSOLE_WRITES, Parse::consoleWrites);
         var level = read(Setting.LOG_LEVEL, Parse::logLevel);
         var dataDir = read(Setting.DATA_DIR, Parse::directory);
+        var zone = read(Setting.ZONE, Parse::name);
         var election = read(Setting.ELECTION_TIMEOUT, Parse::electionTimeout);
         var lease = read(Setting.LEADER_LEASE, Parse::lease);
         var heartbeat = read(Setting.HEARTBEAT, Parse::heartbeat);
@@ -86,7 +87,8 @@ final class SettingsReader {
                 new KvdConfig(
                         new KvdConfig.Node(
                                 self,
-                                dataDir.orElseGet(() -> Path.of("quorate-data", self.name()))),
+                                dataDir.orElseGet(() -> Path.of("quorate-data", self.name())),
+                                zone.orElse("")),
                         new KvdConfig.Cluster(
                                 name.orElseThrow(),
                                 clusterId,

@@ -65,7 +65,7 @@ class ManualTest {
                 `ManualTest` and `GoneTest`
                 ```sh
                 kvctl put key 'a value' | kvctl get --gone key   # a comment
-                FILE=$(kvctl lease gone) kvd --gone 1
+                FILE=$(kvctl lease gone) kvd --nowhere 1
                 kvctl lock jobs -- sh -c 'kvctl putt' && kvctl range ...
                 ```
                 ```console
@@ -81,7 +81,7 @@ class ManualTest {
                         "page.md:3: no test has this name: GoneTest",
                         "page.md:5: kvctl get --gone key: Unknown option: '--gone'",
                         "page.md:6: kvctl lease gone: Unmatched argument at index 1: 'gone'",
-                        "page.md:6: kvd --gone 1: unknown flag '--gone'",
+                        "page.md:6: kvd --nowhere 1: unknown flag '--nowhere'",
                         "page.md:7: kvctl putt: Unmatched argument at index 0: 'putt'",
                         "page.md:12: kvctl get: Missing required parameter: 'KEY'"),
                 problems(Page.read(file), Set.of("ManualTest")));

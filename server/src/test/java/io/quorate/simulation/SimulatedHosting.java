@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.PeerShares;
 import io.quorate.core.Share;
 import io.quorate.core.command.Route;
@@ -24,6 +25,7 @@ import io.quorate.replica.watch.WatchShares;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -114,6 +116,11 @@ final class SimulatedHosting implements Steward.Host {
     /** A pass has ended. */
     void look(long nowNanos) {
         steward.look(nowNanos);
+    }
+
+    @Override
+    public Map<NodeId, String> toldZones() {
+        return Map.of();
     }
 
     @Override

@@ -147,6 +147,7 @@ final class TrueState {
             case Command.CreateKeyspace _,
                     Command.CreateHome _,
                     Command.ChangeRing _,
+                    Command.SetZones _,
                     Command.AlterKeyspace _,
                     Command.DeleteKeyspace _ ->
                     throw new AssertionError(command);

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 
 import java.util.List;
 
@@ -11,6 +12,9 @@ public interface Holdings {
 
     /** The newest directory that this node has seen. */
     Directory directory();
+
+    /** The members' zones, as far as this node knows them. */
+    Zones zones();
 
     /** The consensus groups that this node holds, ascending. */
     List<ServedGroup> groups();

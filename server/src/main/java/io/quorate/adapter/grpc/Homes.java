@@ -13,6 +13,7 @@ import io.quorate.core.directory.Home;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.Failure;
 
 import java.util.List;
@@ -57,6 +58,10 @@ final class Homes {
         Members members = group.bearings().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
         return Members.settled(members.target().voters(), members.target().learners());
+    }
+
+    Zones zones() {
+        return holdings.zones();
     }
 
     /**

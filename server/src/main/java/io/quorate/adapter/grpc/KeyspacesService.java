@@ -58,7 +58,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         if (request.getReplication() == Replication.QUORUM) {
-            createHome(request, members -> RingKeyspaces.found(request, members), responses);
+            createHome(
+                    request,
+                    members -> RingKeyspaces.found(request, members, homes.zones()),
+                    responses);
             return;
         }
         Answers.checked(

@@ -2,14 +2,14 @@ package io.quorate.core.causal;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.placement.Placement;
+import io.quorate.core.placement.Zones;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -50,11 +50,12 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     }
 
     /**
-     * A new ring on some of the members. The secret chooses them, so that rings spread.
+     * A new ring on some of the members. Its secret is the draw of the {@link Placement}.
      *
      * @throws IllegalArgumentException with a message for users, if there are too few members
      */
-    public static Ring found(RingSettings settings, Bytes secret, Collection<NodeId> members) {
+    public static Ring found(
+            RingSettings settings, Bytes secret, Collection<NodeId> members, Zones zones) {
         if (members.size() < settings.copies()) {
             throw new IllegalArgumentException(
                     settings.copies()
@@ -62,7 +63,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
                             + members.size());
         }
         var empty = new Ring(settings, secret, 0, List.of());
-        return empty.with(empty.following(members, Stage.FULL));
+        return empty.with(empty.following(members, zones, Stage.FULL));
     }
 
     /**
@@ -70,34 +71,38 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
      *
      * @param members the cluster's voters, at the place of the change in the directory's log
      */
-    public Ring after(RingChange change, Collection<NodeId> members) {
+    public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return with(
                 switch (change) {
-                    case RingChange.Follow() -> following(members, Stage.NEW);
+                    case RingChange.Follow() -> following(members, zones, Stage.NEW);
                     case RingChange.Joined(int seat) -> moving(seat, Stage.NEW, Stage.FULL);
                     case RingChange.Left(int seat) -> moving(seat, Stage.LEAVING, Stage.GONE);
                 });
+    }
+
+    /** Whether a change has an effect. Zones decide only which one. */
+    public boolean isChangedBy(RingChange change, Collection<NodeId> members) {
+        return !after(change, members, Zones.NONE).equals(this);
     }
 
     private Ring with(List<Seat> next) {
         return next.equals(seats) ? this : new Ring(settings, secret, edition + 1, next);
     }
 
-    private List<Seat> following(Collection<NodeId> members, Stage ofNewcomers) {
+    private List<Seat> following(Collection<NodeId> members, Zones zones, Stage ofNewcomers) {
         if (members.isEmpty()) return seats;
         List<Seat> next = new ArrayList<>();
-        int free = settings.copies();
         for (Seat seat : seats) {
             boolean leaves = seat.stage.isReplica() && !members.contains(seat.node);
             next.add(leaves ? new Seat(seat.node, Stage.LEAVING) : seat);
-            if (next.getLast().stage.isReplica()) free--;
         }
-        List<NodeId> spare = new ArrayList<>(new TreeSet<>(members));
-        spare.removeAll(holders());
-        Collections.rotate(spare, secret.at(0));
-        spare.stream()
-                .limit(Math.clamp(free, 0, Dot.SEATS_MAX - seats.size()))
-                .forEach(node -> next.add(new Seat(node, ofNewcomers)));
+        List<NodeId> staying = replicas().stream().filter(members::contains).toList();
+        List<NodeId> free = new ArrayList<>(members);
+        free.removeAll(holders());
+        new Placement(zones, secret.at(0))
+                .add(settings.copies(), staying, free).stream()
+                        .limit(Dot.SEATS_MAX - seats.size())
+                        .forEach(node -> next.add(new Seat(node, ofNewcomers)));
         return next;
     }
 
@@ -116,7 +121,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
 
     /** Whether nothing is left to change for these voters. */
     public boolean hasFollowed(Collection<NodeId> members) {
-        return following(members, Stage.NEW).equals(seats) && holders().equals(at(Stage.FULL));
+        return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
     }
 
     /**

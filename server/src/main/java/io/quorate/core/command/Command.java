@@ -3,6 +3,7 @@ package io.quorate.core.command;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Zones;
 
 import java.util.List;
 
@@ -145,6 +146,9 @@ public sealed interface Command {
 
     /** Changes a ring in the directory. It has no result, and no effect if it is late. */
     record ChangeRing(GroupId ring, RingChange change) implements Command {}
+
+    /** Records the zones of all members in the directory. Exists since cluster version 3. */
+    record SetZones(Zones zones) implements Command {}
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}

@@ -5,6 +5,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
@@ -45,6 +46,7 @@ public final class CommandCodec {
     private static final int END_DUE = 31;
     private static final int CREATE_HOME = 32;
     private static final int CHANGE_RING = 33;
+    private static final int SET_ZONES = 34;
 
     private static final int NO_FLAGS = 0;
 
@@ -97,6 +99,7 @@ public final class CommandCodec {
             }
             case Command.ChangeRing(GroupId ring, RingChange change) ->
                     RingCodec.write(head(to, CHANGE_RING, NO_FLAGS).varint(ring.value()), change);
+            case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES, NO_FLAGS));
             case Command.AlterKeyspace alter -> {
                 head(to, ALTER_KEYSPACE, flags(alter.limits())).varint(alter.keyspace());
                 alter.limits().keysMax().ifPresent(to::varint);
@@ -156,7 +159,8 @@ public final class CommandCodec {
                     Command.CompareDigests _,
                     Command.CreateKeyspace _,
                     Command.CreateHome _,
-                    Command.ChangeRing _ ->
+                    Command.ChangeRing _,
+                    Command.SetZones _ ->
                     256;
             case Command.Clock _,
                     Command.RegisterClient _,
@@ -220,6 +224,7 @@ public final class CommandCodec {
             case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
             case CHANGE_RING ->
                     new Command.ChangeRing(RouteCodec.group(reader), RingCodec.change(reader));
+            case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());

@@ -7,6 +7,7 @@ import io.quorate.core.command.Route;
 import io.quorate.core.command.RouteCodec;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
@@ -16,13 +17,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The homes of all keyspaces that do not live in group 1.
+ * The homes of all keyspaces that do not live in group 1, and the zones of the members.
  *
  * @param edition grows with each change, so that a node can tell the newer of two directories
  * @param last the highest number that a group has ever got
  * @param homes ascending by group
  */
-public record Directory(long edition, GroupId last, List<Home> homes) {
+public record Directory(long edition, GroupId last, List<Home> homes, Zones zones) {
 
     /** The most homes. A node with its default memory and file descriptors can hold so many. */
     public static final int HOMES_MAX = 100;
@@ -33,7 +34,7 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
     private static final int RESTORE_JUMP = 1_000;
 
     /** That of a cluster with group 1 alone. */
-    public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of());
+    public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of(), Zones.NONE);
 
     public Directory {
         homes = List.copyOf(homes);
@@ -63,13 +64,16 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
     public Directory with(Keyspace keyspace, Route route) {
         var home = new Home(new GroupId(last.value() + 1), keyspace, route);
         return new Directory(
-                edition + 1, home.group(), Stream.concat(homes.stream(), Stream.of(home)).toList());
+                edition + 1,
+                home.group(),
+                Stream.concat(homes.stream(), Stream.of(home)).toList(),
+                zones);
     }
 
     /** Without the home of a keyspace; this directory if it has none. */
     public Directory without(int keyspace) {
         List<Home> left = homes.stream().filter(home -> home.keyspace().id() != keyspace).toList();
-        return left.size() == homes.size() ? this : new Directory(edition + 1, last, left);
+        return left.size() == homes.size() ? this : new Directory(edition + 1, last, left, zones);
     }
 
     /** After the change of a ring; this directory if that has no effect. */
@@ -78,9 +82,14 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
         next.replaceAll(
                 home ->
                         home.group().equals(asked.ring())
-                                ? home.after(asked.change(), cluster.voters())
+                                ? home.after(asked.change(), cluster.voters(), zones)
                                 : home);
-        return next.equals(homes) ? this : new Directory(edition + 1, last, next);
+        return next.equals(homes) ? this : new Directory(edition + 1, last, next, zones);
+    }
+
+    /** With other zones. They move no home. */
+    public Directory in(Zones others) {
+        return others.equals(zones) ? this : new Directory(edition + 1, last, homes, others);
     }
 
     /** The directory of a restored cluster. */
@@ -88,7 +97,8 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
         var unused =
                 new GroupId(
                         Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
-        return new Directory(edition + 1, unused, homes.stream().map(Home::restored).toList());
+        return new Directory(
+                edition + 1, unused, homes.stream().map(Home::restored).toList(), Zones.NONE);
     }
 
     /** Equal directories have equal bytes. */
@@ -100,6 +110,7 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
                     .sized(home.keyspace().encode());
             RouteCodec.write(to, home.route());
         }
+        if (!zones.equals(Zones.NONE)) zones.write(to);
         return to.done();
     }
 
@@ -114,7 +125,8 @@ public record Directory(long edition, GroupId last, List<Home> homes) {
             Keyspace keyspace = Keyspace.decode(from.intVarint(), from.sized());
             homes.add(new Home(group, keyspace, RouteCodec.read(from)));
         }
+        Zones zones = from.isAtEnd() ? Zones.NONE : Zones.read(from);
         from.end();
-        return new Directory(edition, last, homes);
+        return new Directory(edition, last, homes, zones);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 
 import java.util.Collection;
 import java.util.Optional;
@@ -33,8 +34,8 @@ public record Home(GroupId group, Keyspace keyspace, Route route) {
         return route instanceof Route.OnRing(Ring ring) ? Optional.of(ring) : Optional.empty();
     }
 
-    Home after(RingChange change, Collection<NodeId> voters) {
-        return ring().map(old -> on(old.after(change, voters))).orElse(this);
+    Home after(RingChange change, Collection<NodeId> voters, Zones zones) {
+        return ring().map(old -> on(old.after(change, voters, zones))).orElse(this);
     }
 
     private Home on(Ring ring) {

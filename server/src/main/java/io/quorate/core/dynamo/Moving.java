@@ -50,7 +50,7 @@ final class Moving {
     }
 
     private void propose(RingChange change) {
-        if (site.ring().after(change, site.neighbours.members()).equals(site.ring())) return;
+        if (!site.ring().isChangedBy(change, site.neighbours.members())) return;
         site.emit(new RingEffect.Propose(change));
         site.stir();
     }

@@ -13,9 +13,9 @@ import io.quorate.core.store.StoreBatch;
 import java.util.function.LongSupplier;
 
 /**
- * The {@link Directory} of group 1. It has a row in META once a keyspace has got a home. Such a
- * keyspace is in the {@link KeyspaceTable} too, without keys, so that names and numbers stay
- * unique.
+ * The {@link Directory} of group 1. It has a row in META once a member has a zone, or a keyspace a
+ * home. Such a keyspace is in the {@link KeyspaceTable} too, without keys, so that names and
+ * numbers stay unique.
  */
 final class DirectoryTable implements StateTable {
 
@@ -51,6 +51,11 @@ final class DirectoryTable implements StateTable {
 
     Outcome change(Command.ChangeRing command, Members cluster) {
         pending = pending.after(command, cluster);
+        return new Outcome.Nothing();
+    }
+
+    Outcome set(Command.SetZones command) {
+        pending = pending.in(command.zones());
         return new Outcome.Nothing();
     }
 

@@ -318,6 +318,7 @@ public final class KeyValueMachine {
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
             case Command.CreateHome create -> directory.create(create, pending::advance);
             case Command.ChangeRing change -> directory.change(change, members.now());
+            case Command.SetZones set -> directory.set(set);
             case Command.DeleteKeyspace delete -> directory.delete(delete, pending::advance);
             case Command.Clock clock -> timeGoesOn(clock.nanos(), Rules.OF_VERSION_1);
             case Command.EndDue due -> timeGoesOn(due.nanos(), Rules.OF_VERSION_2);

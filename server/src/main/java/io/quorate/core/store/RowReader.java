@@ -124,6 +124,11 @@ public final class RowReader {
         return take(row.size() - at);
     }
 
+    /** Whether nothing is left. */
+    public boolean isAtEnd() {
+        return at == row.size();
+    }
+
     /** Checks that nothing is left. */
     public void end() {
         if (at != row.size()) throw broken("has " + (row.size() - at) + " bytes too many");

@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Outbox;
 
@@ -38,12 +39,18 @@ public final class Rings {
     private final Mailboxes residents;
     private final Supplier<Ward> first;
     private final Supplier<Directory> directory;
+    private final Supplier<Zones> zones;
     private final Map<GroupId, Told> held = new TreeMap<>();
 
-    Rings(Mailboxes residents, Supplier<Ward> first, Supplier<Directory> directory) {
+    Rings(
+            Mailboxes residents,
+            Supplier<Ward> first,
+            Supplier<Directory> directory,
+            Supplier<Zones> zones) {
         this.residents = residents;
         this.first = first;
         this.directory = directory;
+        this.zones = zones;
     }
 
     /** Cares for a ring whose resident has just moved in. */
@@ -94,6 +101,8 @@ public final class Rings {
         Ward ward = first.get();
         var command = new Command.ChangeRing(ring, change);
         Directory now = ward.state.directory();
+        // A newcomer's zone must be in the log before it is given a copy.
+        if (!now.zones().equals(zones.get())) return;
         Directory then = now.after(command, ward.state.members().orElse(Members.NONE));
         if (ward.engine.bearings().leads() && then.edition() > now.edition()) ward.propose(command);
     }

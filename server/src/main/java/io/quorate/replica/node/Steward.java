@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
@@ -9,9 +10,11 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 
 import java.util.Comparator;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +32,7 @@ public final class Steward {
     /** How long group 1 may have no leader: far longer than an election takes. */
     private static final long STRANDED_NANOS = 5_000_000_000L;
 
-    /** Opens and closes residents. */
+    /** The node. It opens and closes residents. */
     public interface Host {
 
         /**
@@ -39,6 +42,9 @@ public final class Steward {
          * @param epoch that of group 1, with which new groups begin
          */
         void follow(Directory directory, long epoch);
+
+        /** The zones that this node and its peers have told; empty for one that has none. */
+        Map<NodeId, String> toldZones();
     }
 
     private final Residents residents;
@@ -60,7 +66,7 @@ public final class Steward {
         this.directory = stored;
         this.residents = residents;
         this.host = host;
-        this.rings = new Rings(residents, this::first, this::directory);
+        this.rings = new Rings(residents, this::first, this::directory, this::zones);
         this.spreading = new Spreading(self);
     }
 
@@ -88,6 +94,12 @@ public final class Steward {
         return applied.edition() > directory.edition() ? applied : directory;
     }
 
+    /** The members' zones, as far as this node knows them. The directory may not have them yet. */
+    public Zones zones() {
+        Members cluster = first().engine.bearings().members();
+        return first().state.directory().zones().updated(cluster.ids(), host.toldZones());
+    }
+
     private Ward first() {
         return wards.get(GroupId.FIRST);
     }
@@ -99,8 +111,10 @@ public final class Steward {
             directory = newest;
             host.follow(newest, first().state.epoch());
         }
-        if (nowNanos < nextLookNanos || directory.homes().isEmpty()) return;
+        if (nowNanos < nextLookNanos) return;
         nextLookNanos = nowNanos + LOOK_NANOS;
+        if (first().isAtHand()) recordZones();
+        if (directory.homes().isEmpty()) return;
         rings.look();
         Members cluster = first().state.members().orElse(Members.NONE);
         for (Home home : first().state.directory().homes()) {
@@ -112,6 +126,13 @@ public final class Steward {
         voters.retainAll(residents.connected());
         spreading.look(wards.values(), voters);
         wards.values().forEach(Ward::lookEnds);
+    }
+
+    private void recordZones() {
+        KeyValueMachine state = first().state;
+        if (state.clusterVersion() < ClusterVersion.WITH_GROUPS) return;
+        Zones zones = zones();
+        if (!zones.equals(state.directory().zones())) first().propose(new Command.SetZones(zones));
     }
 
     private void look(Home home, Ward ward, Members cluster) {

@@ -78,7 +78,7 @@ final class MaintenanceServiceTest {
         shelf = StateShelf.open(states, states);
         state = new KeyValueMachine(shelf.live());
         for (int i = 0; i < VALUES; i++) put("key-" + i, new byte[MIB - 1_000]);
-        var identity = new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft");
+        var identity = new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
         service =
                 new MaintenanceService(
                         loop.eventLoop(),

@@ -15,6 +15,7 @@ import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.OpenSlots;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
@@ -143,7 +144,12 @@ final class CensusTest {
     @Test
     void aQuorumKeyspaceHasSeriesAsLongAsItExists() {
         var settings = new RingSettings(2, 1, 1, RingSettings.Conflict.SIBLINGS);
-        Ring ring = Ring.found(settings, Bytes.wrap(new byte[Ring.SECRET_BYTES]), List.of(N1, N2));
+        Ring ring =
+                Ring.found(
+                        settings,
+                        Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                        List.of(N1, N2),
+                        Zones.NONE);
         var counts = new EnumMap<Count, Long>(Count.class);
         for (Count count : Count.values()) counts.put(count, count == Count.READ_REPAIRS ? 9L : 0);
         var peers = List.of(new RingStatus.Peer(N2, Optional.empty(), 8));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
@@ -26,7 +27,8 @@ class RingRulesTest {
             Ring.found(
                     new RingSettings(2, 1, 2, RingSettings.Conflict.SIBLINGS),
                     Bytes.utf8("0123456789abcdef"),
-                    nodes(1, 2));
+                    nodes(1, 2),
+                    Zones.NONE);
 
     private static List<NodeId> nodes(int... numbers) {
         return IntStream.of(numbers).mapToObj(number -> new NodeId("n" + number)).toList();
@@ -34,12 +36,14 @@ class RingRulesTest {
 
     @Test
     void aPlaceStaysFreeUntilThereIsAMemberForIt() {
-        Ring shrunk = ring.after(FOLLOW, nodes(1));
+        Ring shrunk = ring.after(FOLLOW, nodes(1), Zones.NONE);
         assertEquals("edition 2: n1 FULL, n2 LEAVING", shrunk.toString());
-        Ring left = shrunk.after(new RingChange.Left(1), nodes(1));
+        Ring left = shrunk.after(new RingChange.Left(1), nodes(1), Zones.NONE);
         assertTrue(left.hasFollowed(nodes(1)));
         assertFalse(left.hasFollowed(nodes(1, 3)));
-        assertEquals("edition 4: n1 FULL, n3 NEW", left.after(FOLLOW, nodes(1, 3)).toString());
+        assertEquals(
+                "edition 4: n1 FULL, n3 NEW",
+                left.after(FOLLOW, nodes(1, 3), Zones.NONE).toString());
     }
 
     @Test
@@ -51,14 +55,15 @@ class RingRulesTest {
                         new RingChange.Left(0),
                         new RingChange.Left(-1),
                         new RingChange.Joined(2))) {
-            assertEquals(ring, ring.after(change, nodes(1, 2, 3)));
+            assertEquals(ring, ring.after(change, nodes(1, 2, 3), Zones.NONE));
         }
     }
 
     @Test
     void aRingWithoutFreeSeatsTakesNobody() {
         Ring worn = ring;
-        for (int next = 3; next < 300; next++) worn = worn.after(FOLLOW, nodes(1, next));
+        for (int next = 3; next < 300; next++)
+            worn = worn.after(FOLLOW, nodes(1, next), Zones.NONE);
         assertEquals(nodes(1), worn.replicas());
         var to = new RowWriter(0);
         RingCodec.write(to, worn);

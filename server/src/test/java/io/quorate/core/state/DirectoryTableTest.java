@@ -22,6 +22,7 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.Store;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 final class DirectoryTableTest {
@@ -107,16 +109,44 @@ final class DirectoryTableTest {
     }
 
     @Test
+    void aRingReplacesAMemberWithinItsZoneAndARestoreForgetsTheZones() {
+        var byNode = new TreeMap<NodeId, String>();
+        for (String id : List.of("a1", "a2", "a3", "b1", "b2")) {
+            byNode.put(new NodeId(id), id.substring(0, 1));
+        }
+        var zones = new Zones(byNode);
+        apply(new Command.SetZones(zones));
+        var settings = new RingSettings(2, 1, 2, RingSettings.Conflict.SIBLINGS);
+        Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
+        apply(createCarts(Ring.found(settings, secret, byNode.keySet(), zones)));
+        byNode.remove(new NodeId("b1"));
+        Members without = Members.withoutAddresses(List.copyOf(byNode.keySet()), List.of());
+        state.apply(List.of(without.entry(1, 3)));
+        apply(new Command.ChangeRing(new GroupId(2), new RingChange.Follow()));
+
+        Directory stored = new KeyValueMachine(store).directory();
+        assertEquals(zones, stored.zones());
+        assertEquals(
+                "edition 2: a1 FULL, b1 LEAVING, b2 NEW",
+                stored.homes().getFirst().ring().orElseThrow().toString());
+        assertTrue(state.beginEpoch(7));
+        assertEquals(Zones.NONE, state.directory().zones());
+    }
+
+    private static Command createCarts(Ring ring) {
+        return new Command.CreateHome(
+                new Command.CreateKeyspace(
+                        "carts", Keyspace.Replication.QUORUM, KeyspaceLimits.NONE),
+                new Route.OnRing(ring));
+    }
+
+    @Test
     void aRingFollowsTheVotersOfTheEntryBeforeEvenInTheSameBatch() {
         List<NodeId> old = List.of(new NodeId("n1"));
         List<NodeId> next = List.of(new NodeId("n2"));
         var settings = new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS);
-        Ring ring = Ring.found(settings, Bytes.wrap(new byte[Ring.SECRET_BYTES]), old);
-        apply(
-                new Command.CreateHome(
-                        new Command.CreateKeyspace(
-                                "carts", Keyspace.Replication.QUORUM, KeyspaceLimits.NONE),
-                        new Route.OnRing(ring)));
+        Ring ring = Ring.found(settings, Bytes.wrap(new byte[Ring.SECRET_BYTES]), old, Zones.NONE);
+        apply(createCarts(ring));
         var follow = new Command.ChangeRing(new GroupId(2), new RingChange.Follow());
         state.apply(
                 List.of(

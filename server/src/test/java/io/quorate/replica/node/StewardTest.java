@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
@@ -20,6 +21,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.state.Founding;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
@@ -46,6 +48,7 @@ final class StewardTest {
 
     private final List<String> asked = new ArrayList<>();
     private final List<Long> followed = new ArrayList<>();
+    private final Map<NodeId, String> told = new TreeMap<>();
     private long now;
     private final Residents residents = new Residents(100, () -> now, _ -> {});
     private Steward steward = steward(Directory.EMPTY);
@@ -120,8 +123,19 @@ final class StewardTest {
     }
 
     private Steward steward(Directory stored) {
-        return new Steward(
-                N1, stored, residents, (directory, _) -> followed.add(directory.edition()));
+        var host =
+                new Steward.Host() {
+                    @Override
+                    public void follow(Directory directory, long epoch) {
+                        followed.add(directory.edition());
+                    }
+
+                    @Override
+                    public Map<NodeId, String> toldZones() {
+                        return told;
+                    }
+                };
+        return new Steward(N1, stored, residents, host);
     }
 
     private Group create(String name) {
@@ -166,6 +180,17 @@ final class StewardTest {
         group.apply(CommandCodec.encode(new Command.DeleteKeyspace(home("a").keyspace().id())));
         run(1);
         assertEquals(List.of(1L, 2L), followed);
+    }
+
+    @Test
+    void theLeaderRecordsTheZonesOfMembersOnceAllCanReadThem() {
+        told.putAll(Map.of(N2, "east", new NodeId("stranger"), "west"));
+        run(1);
+        assertEquals(0, first.state.applied().index());
+        first.apply(CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS)));
+        run(1);
+        assertEquals(new Zones(new TreeMap<>(Map.of(N2, "east"))), steward.directory().zones());
+        assertEquals(2, first.state.applied().index());
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.quorate.core.dynamo.Hint;
 import io.quorate.core.dynamo.Ledger;
 import io.quorate.core.dynamo.RingEffect;
 import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -38,7 +39,8 @@ final class RedoTest {
             Ring.found(
                     new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS),
                     Bytes.wrap(new byte[Ring.SECRET_BYTES]),
-                    List.of(N1));
+                    List.of(N1),
+                    Zones.NONE);
 
     private static void write(Store store, Stream<Edit> edits) {
         var keep = new RingEffect.Keep(edits.toList(), Ledger.first(RING, N1));

@@ -13,6 +13,7 @@ import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.Surroundings;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowWriter;
 import io.quorate.replica.Arrival;
 
@@ -55,7 +56,7 @@ final class RingCluster {
                         .fixedLong(0)
                         .fixedLong(time.random.nextLong())
                         .done();
-        ring = Ring.found(settings, secret, members);
+        ring = Ring.found(settings, secret, members, Zones.NONE);
         for (NodeId member : members) nodes.add(new RingNode(this, member));
         nodes.forEach(RingNode::start);
     }
@@ -97,7 +98,7 @@ final class RingCluster {
                 networkMillis,
                 () -> {
                     Ring before = ring;
-                    ring = ring.after(change, members);
+                    ring = ring.after(change, members, Zones.NONE);
                     if (!ring.equals(before)) announce();
                 });
     }

@@ -14,6 +14,7 @@ import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Route;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 import io.quorate.v1.CreateKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.Keyspace;
@@ -38,7 +39,7 @@ public final class RingKeyspaces implements BindableService {
     }
 
     /** The route of a new keyspace. Throws the call's status if the request is invalid. */
-    public static Route found(CreateKeyspaceRequest request, Members cluster) {
+    public static Route found(CreateKeyspaceRequest request, Members cluster, Zones zones) {
         if (request.getLimits().getKeysMax() != 0 || request.getLimits().getBytesMax() != 0) {
             throw KeyspaceFailures.needsOneOrder("limit on keys or bytes");
         }
@@ -59,7 +60,8 @@ public final class RingKeyspaces implements BindableService {
                             asked.getLastWriterWins()
                                     ? RingSettings.Conflict.LAST_WRITER_WINS
                                     : RingSettings.Conflict.SIBLINGS);
-            return new Route.OnRing(Ring.found(settings, Bytes.wrap(secret), cluster.voters()));
+            return new Route.OnRing(
+                    Ring.found(settings, Bytes.wrap(secret), cluster.voters(), zones));
         } catch (IllegalArgumentException outOfRange) {
             throw Failures.invalid(outOfRange.getMessage());
         }

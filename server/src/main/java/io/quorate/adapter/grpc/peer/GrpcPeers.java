@@ -96,6 +96,7 @@ public final class GrpcPeers implements Outbox {
         this.moves = new Moves(arrivals);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
+        directory.inZone(self.node(), self.zone());
         this.handshake =
                 new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
     }

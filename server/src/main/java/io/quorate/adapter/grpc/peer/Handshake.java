@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.placement.Zones;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerWelcome;
 import io.quorate.replica.Recognition;
@@ -65,6 +66,7 @@ final class Handshake {
                 .setVersion(self.version())
                 .setEngine(self.engine())
                 .setClusterVersion(ClusterVersion.NEWEST)
+                .setZone(self.zone())
                 .build();
     }
 
@@ -120,6 +122,7 @@ final class Handshake {
                                     clusterVersion.getAsInt()));
         }
         if (!NodeId.isValid(hello.getFrom())) return Optional.of("this id is invalid");
+        if (!Zones.isName(hello.getZone())) return Optional.of("this zone is invalid");
         NodeId from = new NodeId(hello.getFrom());
         if (from.equals(self.node())) return Optional.of("two nodes have the id '" + from + "'");
         if (isRemoved(from) && !isStillNeeded.test(from)) {

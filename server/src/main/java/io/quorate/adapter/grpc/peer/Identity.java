@@ -10,7 +10,8 @@ import io.quorate.core.NodeId;
  * @param clientAddress the host:port for clients
  * @param peerAddress the host:port for peers
  * @param version the release
- * @param engine the consensus engine: "raft"
+ * @param engine the consensus engine: "raft" or "paxos"
+ * @param zone empty if the node has none
  */
 public record Identity(
         long clusterId,
@@ -19,4 +20,5 @@ public record Identity(
         String clientAddress,
         String peerAddress,
         String version,
-        String engine) {}
+        String engine,
+        String zone) {}

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.peer;
 
 import io.quorate.core.NodeId;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ public final class PeerDirectory {
     private final Map<NodeId, String> clientAddresses = new TreeMap<>();
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
+    private final Map<NodeId, String> zones = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
     /** A directory without a listener. */
@@ -63,6 +65,15 @@ public final class PeerDirectory {
      */
     public int clusterVersion(NodeId peer) {
         return clusterVersions.getOrDefault(peer, 0);
+    }
+
+    void inZone(NodeId node, String zone) {
+        zones.put(node, zone);
+    }
+
+    /** The zones of this node, and of the peers that it has heard from. */
+    public Map<NodeId, String> zones() {
+        return Collections.unmodifiableMap(zones);
     }
 
     void connected(NodeId peer, boolean isConnected) {

@@ -138,6 +138,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             int clusterVersion = Handshake.clusterVersion(hello);
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
             directory.understands(peer, clusterVersion);
+            directory.inZone(peer, hello.getZone());
             if (hello.getMovedFrom().isEmpty()) {
                 peers.met(peer, hello.getPeerAddress());
             } else {

@@ -48,7 +48,7 @@ final class ReadLevelTest {
     }
 
     private static Arrival.Request asked(RequestContext.Builder context) {
-        var self = new Identity(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft");
+        var self = new Identity(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
         return ReadLevel.of(context.build(), new Headers(self)).read(NOBODY);
     }
 

@@ -32,7 +32,7 @@ public final class ServedState {
     public final WatchHub watches = new WatchHub(state, new Ports(), WatchLimits.defaults());
     public final Failures failures = new Failures(new PeerDirectory());
     public final Headers headers =
-            new Headers(new Identity(7, new NodeId("n1"), 11, "", "", "", "raft"));
+            new Headers(new Identity(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
     public final KeyspaceNames names =
             new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
 

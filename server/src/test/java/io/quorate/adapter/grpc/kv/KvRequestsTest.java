@@ -44,7 +44,8 @@ final class KvRequestsTest {
             new KvRequests(
                     new KeyspaceNames(_ -> {}, new Failures(new PeerDirectory()), _ -> none()),
                     new Headers(
-                            new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft")));
+                            new Identity(
+                                    7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "")));
 
     private static Optional<io.quorate.core.command.Keyspace> none() {
         return Optional.empty();

@@ -44,7 +44,8 @@ final class PipelineMemoryTest {
         var state = new KeyValueMachine(new MemoryStore());
         turns.drive(state);
         var headers =
-                new Headers(new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft"));
+                new Headers(
+                        new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new Failures(new PeerDirectory());
         var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
         var reads =

@@ -56,7 +56,8 @@ final class PipelineNamingTest {
     @BeforeEach
     void open() {
         var headers =
-                new Headers(new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft"));
+                new Headers(
+                        new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new Failures(new PeerDirectory());
         var replica =
                 new Arrivals() {

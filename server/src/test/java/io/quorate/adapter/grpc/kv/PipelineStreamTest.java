@@ -61,7 +61,8 @@ final class PipelineStreamTest {
         state = new KeyValueMachine(shelf.live());
         turns.drive(state);
         var headers =
-                new Headers(new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft"));
+                new Headers(
+                        new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
         var failures = new Failures(new PeerDirectory());
         var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);

@@ -51,7 +51,7 @@ class RangeReadsTest {
     private final ViewReads views =
             new ViewReads(
                     new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name)),
-                    new Headers(new Identity(1, new NodeId("n1"), 1, "", "", "", "raft")),
+                    new Headers(new Identity(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
                     failures,
                     Runnable::run,
                     new AnswerRoom(Long.MAX_VALUE, () -> 0, System::nanoTime),

@@ -74,7 +74,7 @@ final class FindingPeersTest {
             peers =
                     new GrpcPeers(
                             loop.loop,
-                            new Identity(7, id, 11, "", address, "", "raft"),
+                            new Identity(7, id, 11, "", address, "", "raft", ""),
                             this,
                             () -> ClusterVersion.NEWEST,
                             new RaftCodec(),

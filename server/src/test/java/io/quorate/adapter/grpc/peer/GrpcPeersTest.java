@@ -41,7 +41,8 @@ class GrpcPeersTest {
     void aMemberThatNobodyCanDialIsLeftAloneAndTheOthersAreDialled() throws InterruptedException {
         var oneLoop = new OneLoop();
         EventLoop loop = oneLoop.loop;
-        var self = new Identity(1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft");
+        var self =
+                new Identity(1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft", "");
         var peers =
                 new GrpcPeers(
                         loop,

@@ -37,7 +37,8 @@ final class HandshakeTest {
     private final Handshake atN1 = handshake(N1, 11, 7);
 
     private Handshake handshake(NodeId self, long incarnation, long clusterId) {
-        var identity = new Identity(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft");
+        var identity =
+                new Identity(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
         return new Handshake(identity, () -> status, () -> clusterVersion, this::meet, _ -> false);
     }
 

@@ -77,7 +77,7 @@ final class PeerServiceTest {
                         Members.NONE);
         return new GrpcPeers(
                 new EmbeddedChannel().eventLoop(),
-                new Identity(7, self, incarnation, "h:1", "", "", "raft"),
+                new Identity(7, self, incarnation, "h:1", "", "", "raft", ""),
                 new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NOTHING)),
                 () -> ClusterVersion.NEWEST,
                 new RaftCodec(),

@@ -1,0 +1,61 @@
+package io.quorate.core.placement;
+
+import io.quorate.core.NodeId;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Chooses nodes for copies. Each copy goes to a zone with the fewest copies so far.
+ *
+ * <p>Nodes stand in fixed circles, and a draw only says where to begin. So all keyspaces together
+ * use few different sets of nodes, and nodes that fail at once seldom hold all copies of one (Cidon
+ * and others, Copysets, 2013).
+ *
+ * @param draw any number; different ones spread the keyspaces over the nodes
+ */
+public record Placement(Zones zones, int draw) {
+
+    /**
+     * The nodes to add; fewer if too few are free.
+     *
+     * @param copies how many there should be in all
+     * @param holders the nodes that keep their copies
+     * @param free the other nodes that may get one
+     */
+    public List<NodeId> add(int copies, Collection<NodeId> holders, Collection<NodeId> free) {
+        List<String> used = new ArrayList<>(holders.stream().map(zones::of).toList());
+        List<NodeId> spare = inOrder(free);
+        List<NodeId> added = new ArrayList<>();
+        Comparator<NodeId> byCopiesInZone =
+                Comparator.comparingInt(node -> Collections.frequency(used, zones.of(node)));
+        while (used.size() < copies && !spare.isEmpty()) {
+            NodeId next = Collections.min(spare, byCopiesInZone);
+            spare.remove(next);
+            used.add(zones.of(next));
+            added.add(next);
+        }
+        return added;
+    }
+
+    /** One part of the draw turns the circle of zones, and the other the circle within each. */
+    private List<NodeId> inOrder(Collection<NodeId> nodes) {
+        var byZone = new TreeMap<String, List<NodeId>>();
+        for (NodeId node : new TreeSet<>(nodes)) {
+            byZone.computeIfAbsent(zones.of(node), _ -> new ArrayList<>()).add(node);
+        }
+        List<List<NodeId>> circles = new ArrayList<>(byZone.values());
+        Collections.rotate(circles, draw);
+        List<NodeId> ordered = new ArrayList<>();
+        for (List<NodeId> circle : circles) {
+            Collections.rotate(circle, Math.floorDiv(draw, circles.size()));
+            ordered.addAll(circle);
+        }
+        return ordered;
+    }
+}

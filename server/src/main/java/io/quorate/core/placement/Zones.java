@@ -1,0 +1,60 @@
+package io.quorate.core.placement;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Which nodes may fail together, as those of one rack do. The nodes without a zone share one.
+ *
+ * @param byNode the zone of each node that has one
+ */
+public record Zones(SortedMap<NodeId, String> byNode) {
+
+    /** All nodes are in one zone. */
+    public static final Zones NONE = new Zones(new TreeMap<>());
+
+    public Zones {
+        byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
+    }
+
+    /** Whether a node may call its zone so. The rules are those of ids, and empty means none. */
+    public static boolean isName(String zone) {
+        return zone.isEmpty() || NodeId.isValid(zone);
+    }
+
+    /** The zone of a node; empty if it has none. */
+    public String of(NodeId node) {
+        return byNode.getOrDefault(node, "");
+    }
+
+    /** The zones of these members. One that has told nothing stays where it was. */
+    public Zones updated(Collection<NodeId> members, Map<NodeId, String> told) {
+        var next = new TreeMap<NodeId, String>();
+        for (NodeId member : members) {
+            String zone = told.getOrDefault(member, of(member));
+            if (!zone.isEmpty()) next.put(member, zone);
+        }
+        return new Zones(next);
+    }
+
+    public void write(RowWriter to) {
+        to.list(byNode.keySet(), node -> to.text(node.name()).text(of(node)));
+    }
+
+    public static Zones read(RowReader from) {
+        var zones = new TreeMap<NodeId, String>();
+        for (int left = from.intVarint(); left > 0; left--) {
+            String node = from.text();
+            if (!NodeId.isValid(node)) throw from.broken("has the invalid id " + node);
+            zones.put(new NodeId(node), from.text());
+        }
+        return new Zones(zones);
+    }
+}
