@@ -26,7 +26,7 @@ record Effects(
             case Effect.SendOnceDurable promise -> promises.add(promise, this::send);
             case Effect.Persist persist -> ports.durability().persist(group, persist);
             case Effect.Apply apply -> applying.commit(apply.entries());
-            case Effect.Accepted accepted -> writes.accepted(accepted.first(), accepted.requests());
+            case Effect.Placed placed -> writes.accepted(placed.first(), placed.requests());
             case Effect.LeadershipEnded _ -> {
                 writes.leadershipEnded(nowNanos);
                 changes.abandonMemberships(new Failure.OutcomeUnknown("the leader stepped down"));

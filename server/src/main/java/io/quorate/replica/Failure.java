@@ -108,7 +108,7 @@ public sealed interface Failure {
             case Refusal.NotConfirmed _ -> new NotConfirmed();
             case Refusal.HandingOver _ -> new NotLeader(Optional.empty());
             case Refusal.ChangeInProgress _ -> new ChangeInProgress();
-            case Refusal.TermNotBegun _ -> new NotConfirmed();
+            case Refusal.LeadershipNotBegun _ -> new NotConfirmed();
             case Refusal.UnfitChange unfit -> new UnfitChange(unfit);
             case Refusal.WouldLoseQuorum _ -> new WouldLoseQuorum();
             case Refusal.NotHandedOver _ -> new NotHandedOver();

@@ -135,7 +135,7 @@ final class FixedLeaderEngine implements Engine {
     private void emit() {
         if (proposals.isEmpty()) return;
         long first = slots.isEmpty() ? applied + 1 : Math.max(applied, slots.lastKey()) + 1;
-        effects.add(new Effect.Accepted(new LogId(ROUND, first), requests(proposals)));
+        effects.add(new Effect.Placed(new LogId(ROUND, first), requests(proposals)));
         for (int i = proposals.size() - 1; i >= 0; i--) {
             Entry entry = Entry.command(ROUND, first + i, proposals.get(i).command());
             persist(entry);

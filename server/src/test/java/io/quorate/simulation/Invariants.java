@@ -149,7 +149,7 @@ final class Invariants {
             }
             case Effect.Send _,
                     Effect.Persist _,
-                    Effect.Accepted _,
+                    Effect.Placed _,
                     Effect.LeadershipEnded _,
                     Effect.RefuseProposals _,
                     Effect.RefuseRead _,

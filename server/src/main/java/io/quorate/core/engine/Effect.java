@@ -33,7 +33,7 @@ public sealed interface Effect {
      * The engine gave these requests' commands consecutive indexes from {@code first.index()} on,
      * all in the term {@code first.term()}. They are not committed yet.
      */
-    record Accepted(LogId first, List<Long> requests) implements Effect {}
+    record Placed(LogId first, List<Long> requests) implements Effect {}
 
     /**
      * This node is no longer the leader. The log decides what becomes of the commands that this

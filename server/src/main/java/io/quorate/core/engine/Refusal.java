@@ -16,8 +16,8 @@ public sealed interface Refusal {
     /** An earlier membership change or transfer of leadership is still under way. */
     record ChangeInProgress() implements Refusal {}
 
-    /** The leader has committed nothing in its term yet, so it may not change the membership. */
-    record TermNotBegun() implements Refusal {}
+    /** The leader has committed no entry of its own yet, so it may not change the membership. */
+    record LeadershipNotBegun() implements Refusal {}
 
     /** This node is handing over leadership. The next leader will take new requests. */
     record HandingOver(NodeId to) implements Refusal {}

@@ -86,7 +86,7 @@ final class Leadership {
                     Entry.command(commander.round, commander.placed() + 1, proposal.command()));
             requests.add(proposal.request());
         }
-        if (!requests.isEmpty()) seat.emit(new Effect.Accepted(first, requests));
+        if (!requests.isEmpty()) seat.emit(new Effect.Placed(first, requests));
         return proposals.subList(requests.size(), proposals.size());
     }
 

@@ -25,7 +25,7 @@ record Requests(Seat seat, Proposer proposer, Following following) {
     void reconfigure(long request, Target target) {
         Optional<Refusal> obstacle = whyNoSlots();
         if (obstacle.isPresent()) refuse(request, obstacle.get());
-        else if (!leadership().hasBegun()) refuse(request, new Refusal.TermNotBegun());
+        else if (!leadership().hasBegun()) refuse(request, new Refusal.LeadershipNotBegun());
         else leadership().reconfiguration.ask(request, target);
     }
 

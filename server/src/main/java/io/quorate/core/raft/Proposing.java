@@ -52,7 +52,7 @@ final class Proposing {
             state.log.append(Entry.command(term, index, proposal.command()));
             accepted.add(proposal.request());
         }
-        if (!accepted.isEmpty()) state.outbox.add(new Effect.Accepted(first, accepted));
+        if (!accepted.isEmpty()) state.outbox.add(new Effect.Placed(first, accepted));
         List<Proposal> refused = proposals.subList(accepted.size(), proposals.size());
         if (!refused.isEmpty()) refuse(refused, new Refusal.Overloaded());
     }

@@ -100,7 +100,7 @@ final class Reconfiguration {
 
     private Optional<Refusal> whyNot(Target target) {
         if (!state.isLeader()) return Optional.of(new Refusal.NotLeader(state.leader()));
-        if (!hasBegun()) return Optional.of(new Refusal.TermNotBegun());
+        if (!hasBegun()) return Optional.of(new Refusal.LeadershipNotBegun());
         if (state.memberships.isUncommitted() || state.members().isJoint() || asked.isPresent()) {
             return Optional.of(new Refusal.ChangeInProgress());
         }

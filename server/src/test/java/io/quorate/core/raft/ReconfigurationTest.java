@@ -54,7 +54,7 @@ class ReconfigurationTest {
     @Test
     void noChangeBeginsBeforeAnEntryOfTheTermIsCommitted() {
         var n1 = Servers.leader(2);
-        assertEquals(List.of("refuse 77 TermNotBegun"), n1.reconfigures(1, 2));
+        assertEquals(List.of("refuse 77 LeadershipNotBegun"), n1.reconfigures(1, 2));
     }
 
     @Test

@@ -45,7 +45,7 @@ final class Rendering {
                             + " "
                             + joined(records.stream().map(Rendering::of).toList());
             case Effect.Apply(List<Entry> entries) -> "apply " + entries(entries);
-            case Effect.Accepted(LogId first, List<Long> requests) ->
+            case Effect.Placed(LogId first, List<Long> requests) ->
                     "accepted " + requests + " from " + of(first);
             case Effect.LeadershipEnded() -> "abandoned";
             case Effect.RefuseProposals(List<Long> requests, Refusal refusal) ->
@@ -94,7 +94,7 @@ final class Rendering {
             case Refusal.Overloaded() -> "Overloaded";
             case Refusal.NotConfirmed() -> "NotConfirmed";
             case Refusal.ChangeInProgress() -> "ChangeInProgress";
-            case Refusal.TermNotBegun() -> "TermNotBegun";
+            case Refusal.LeadershipNotBegun() -> "LeadershipNotBegun";
             case Refusal.HandingOver(var to) -> "HandingOver to " + to;
             case Refusal.UnfitChange(var problem, var node) ->
                     problem + node.map(id -> " " + id).orElse("");

@@ -255,7 +255,7 @@ final class SimulatedServer {
             case Effect.Released(long index) -> released = Math.max(released, index);
             case Effect.SendSnapshot send ->
                     throw new AssertionError("the journal keeps what any member lacks: " + send);
-            case Effect.Accepted accepted -> {}
+            case Effect.Placed placed -> {}
             case Effect.LeadershipEnded() -> {}
             case Effect.RefuseProposals refusal -> {}
             case Effect.Reconfigured done -> {}
