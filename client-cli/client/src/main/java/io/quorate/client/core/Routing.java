@@ -197,20 +197,20 @@ public final class Routing {
     }
 
     private Optional<Endpoint> nextOf(long tried, boolean anywhere) {
-        Optional<Endpoint> next = nextFrom(preferred, tried | book.silent(), anywhere);
-        return next.isPresent() ? next : nextFrom(firstOfSilent, tried, anywhere);
-    }
-
-    private Optional<Endpoint> nextFrom(int first, long excluded, boolean anywhere) {
-        for (int i = 0; i < configured; i++) {
-            Endpoint candidate = book.get((first + i) % configured);
-            if (isUntried(candidate, excluded)) return Optional.of(candidate);
+        for (int i = 0; i < book.size(); i++) {
+            Endpoint next = book.get(i < configured ? (preferred + i) % configured : i);
+            if (isFit(next, tried | book.silent(), anywhere)) return Optional.of(next);
         }
-        for (int i = configured; i < book.size(); i++) {
-            boolean isFit = anywhere || book.isAlsoGiven(book.get(i));
-            if (isFit && isUntried(book.get(i), excluded)) return Optional.of(book.get(i));
+        for (int i = 0; i < book.size(); i++) {
+            Endpoint next = book.get((firstOfSilent + i) % book.size());
+            if (isFit(next, tried, anywhere)) return Optional.of(next);
         }
         return Optional.empty();
+    }
+
+    private boolean isFit(Endpoint endpoint, long excluded, boolean anywhere) {
+        return isUntried(endpoint, excluded)
+                && (anywhere || endpoint.index() < configured || book.isAlsoGiven(endpoint));
     }
 
     /** The member that a watch asks next. Any will do; those that answered last come first. */
@@ -312,7 +312,7 @@ public final class Routing {
         notLeading(endpoint);
         book.noteSilent(endpoint);
         if (endpoint.index() == preferred) preferred = (preferred + 1) % configured;
-        if (endpoint.index() < configured) firstOfSilent = (endpoint.index() + 1) % configured;
+        firstOfSilent = endpoint.index() + 1;
         lookForSilent();
     }
 

@@ -20,4 +20,13 @@ final class SilentEndpointsTest {
         long hasRefused = 1L << all.getFirst().index();
         assertEquals(Optional.of(all.get(2)), routing.next(CallKind.WRITE, hasRefused));
     }
+
+    @Test
+    void aConfiguredOneThatHangsHidesNoneThatAMemberHasNamed() {
+        var routing = new Routing(List.of("hangs:1"), new SplittableRandom(1));
+        Endpoint named = routing.endpointOf("back:1").orElseThrow();
+        routing.failed(named);
+        routing.failed(routing.configured().getFirst());
+        assertEquals(Optional.of(named), routing.next(CallKind.WRITE, 0));
+    }
 }
