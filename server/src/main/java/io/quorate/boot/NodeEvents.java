@@ -185,7 +185,9 @@ final class NodeEvents implements Observer {
                 log.error(
                         "this node's data is wrong. The node serves no reads until it has received"
                                 + " the data of {}",
-                        majority.isEmpty() ? "a member of the majority" : "one of " + majority);
+                        majority.isEmpty()
+                                ? "a member of the majority, or has found its own sound"
+                                : "one of " + majority);
             }
             case DigestEvent.Replaced _ -> {
                 digests.replaced();

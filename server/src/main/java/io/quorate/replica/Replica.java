@@ -367,7 +367,7 @@ public final class Replica implements Resident {
         }
     }
 
-    /** Stops showing the state until it is replaced. */
+    /** Stops showing the state until it is replaced or found sound. */
     private void conceal() {
         fitness.unsound();
         reads.refuseAll(new Failure.StateUnsound());

@@ -92,13 +92,13 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
         return others.equals(zones) ? this : new Directory(edition + 1, last, homes, others);
     }
 
-    /** The directory of a restored cluster. */
+    /** The directory of a restored cluster. Ids that come back keep their zones until they tell. */
     public Directory restored() {
         var unused =
                 new GroupId(
                         Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
         return new Directory(
-                edition + 1, unused, homes.stream().map(Home::restored).toList(), Zones.NONE);
+                edition + 1, unused, homes.stream().map(Home::restored).toList(), zones);
     }
 
     /** Equal directories have equal bytes. */

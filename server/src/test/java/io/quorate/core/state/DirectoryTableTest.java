@@ -109,7 +109,7 @@ final class DirectoryTableTest {
     }
 
     @Test
-    void aRingReplacesAMemberWithinItsZoneAndARestoreForgetsTheZones() {
+    void aRingReplacesAMemberWithinItsZoneAndARestoreKeepsTheZones() {
         var byNode = new TreeMap<NodeId, String>();
         for (String id : List.of("a1", "a2", "a3", "b1", "b2")) {
             byNode.put(new NodeId(id), id.substring(0, 1));
@@ -130,7 +130,7 @@ final class DirectoryTableTest {
                 "edition 2: a1 FULL, b1 LEAVING, b2 NEW",
                 stored.homes().getFirst().ring().orElseThrow().toString());
         assertTrue(state.beginEpoch(7));
-        assertEquals(Zones.NONE, state.directory().zones());
+        assertEquals(zones, state.directory().zones());
     }
 
     private static Command createCarts(Ring ring) {
