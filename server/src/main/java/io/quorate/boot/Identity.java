@@ -35,7 +35,7 @@ record Identity(
     /** The layout of a directory with one group under Raft, which every version reads. */
     private static final int FIRST_FORMAT = 1;
 
-    /** The layout with another engine or more groups. Versions without those refuse it. */
+    /** The layout with another engine, more groups or zones. Versions without those refuse it. */
     private static final int FORMAT = 2;
 
     static final String FILE = "identity";

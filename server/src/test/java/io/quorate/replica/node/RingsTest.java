@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A node that has not opened a new ring yet, while other members have. */
@@ -32,7 +33,11 @@ final class RingsTest implements Outbox {
     private final List<Message> sent = new ArrayList<>();
     private final Residents residents = new Residents(100, () -> 0, _ -> {});
     private final Mailboxes fromPeers =
-            new Steward(new NodeId("n1"), Directory.EMPTY, residents, (_, _) -> {})
+            new Steward(
+                            new NodeId("n1"),
+                            Directory.EMPTY,
+                            residents,
+                            new NotingHost(new ArrayList<>(), Map.of()))
                     .rings()
                     .before(residents, this);
 

@@ -123,19 +123,7 @@ final class StewardTest {
     }
 
     private Steward steward(Directory stored) {
-        var host =
-                new Steward.Host() {
-                    @Override
-                    public void follow(Directory directory, long epoch) {
-                        followed.add(directory.edition());
-                    }
-
-                    @Override
-                    public Map<NodeId, String> toldZones() {
-                        return told;
-                    }
-                };
-        return new Steward(N1, stored, residents, host);
+        return new Steward(N1, stored, residents, new NotingHost(followed, told));
     }
 
     private Group create(String name) {

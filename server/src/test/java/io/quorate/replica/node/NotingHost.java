@@ -1,0 +1,16 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+
+import java.util.List;
+import java.util.Map;
+
+/** A node that notes the editions that it should follow, and opens nothing. */
+record NotingHost(List<Long> followed, Map<NodeId, String> toldZones) implements Steward.Host {
+
+    @Override
+    public void follow(Directory directory, long epoch) {
+        followed.add(directory.edition());
+    }
+}
