@@ -4,11 +4,12 @@ set -euo pipefail
 
 usage() {
     cat <<'TEXT'
-Usage: groups.sh [--warmup ROUNDS] [--rounds ROUNDS] [--callers N]
+Usage: groups.sh [--warmup ROUNDS] [--rounds ROUNDS] [--callers N] [--crowd N]
 
 Starts three nodes on loopback, with the default timeouts, and prints:
 - how soon 20 groups write again when each node in turn is killed under load;
-- puts a second of 256 callers over 1, 8 and 64 groups, in 5 rounds after 15 of warm-up;
+- puts a second over 1, 8 and 64 groups, of 256 callers and of a crowd of 4096, in 7 rounds each
+  after 5 of warm-up;
 - what an idle node takes with 100 groups, and how long all nodes take to start again.
 
 Needs 'mvn -q -DskipTests package' first, jq and curl.
@@ -19,8 +20,8 @@ TEXT
 source "$(dirname -- "${BASH_SOURCE[0]}")/nodes.sh"
 load_class=io.quorate.cli.bench.GroupBench
 patience=()
-warmup=15 rounds=5 callers=256
-read_numbers 'warmup rounds callers' "$@"
+warmup=5 rounds=7 callers=256 crowd=4096
+read_numbers 'warmup rounds callers crowd' "$@"
 
 # Gives the load an order, and prints its answer.
 order() {
@@ -36,16 +37,19 @@ order() {
 
 ticks() { awk '{ print $14 + $15 }' "/proc/${pids[0]}/stat"; }
 
-# What n0 takes in ten idle seconds.
+# What n0 takes while it is idle.
 idle() {
-    local before sent
+    local before sent written
+    sleep 10 # After a change, the members of a group compare their states twice.
     sent=$(metric 0 quorate_network_peer_sent_bytes_total)
+    written=$(metric 0 quorate_disk_wal_write_bytes_total)
     sleep 10
     before=$(ticks)
     sleep 10
     echo "$((($(ticks) - before) * 100 / $(getconf CLK_TCK))) ms of processor a second," \
         "$(awk '/^VmRSS/ { print int($2 / 1024) }' "/proc/${pids[0]}/status") MiB resident," \
-        "$((($(metric 0 quorate_network_peer_sent_bytes_total) - sent) / 20)) bytes sent a second"
+        "$((($(metric 0 quorate_network_peer_sent_bytes_total) - sent) / 20)) bytes sent a second," \
+        "$((($(metric 0 quorate_disk_wal_write_bytes_total) - written) / 20)) written to the journal"
 }
 
 prepare
@@ -64,7 +68,9 @@ for i in 0 1 2; do
 done
 order create 64 >/dev/null
 order compare "$warmup" "$callers" >/dev/null
-echo "puts a second, by number of groups: $(order compare "$rounds" "$callers")"
+for each in "$callers" "$crowd"; do
+    echo "puts a second of $each callers, by number of groups: $(order compare "$rounds" "$each")"
+done
 order create 100 >/dev/null
 echo "idle after the load, 100 groups: $(idle)"
 for i in 0 1 2; do stop_node "$i"; done

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -29,7 +30,7 @@ public final class GroupBench {
 
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
     private static final List<Integer> COMPARED = List.of(1, 8, 64);
-    private static final long TURN_NANOS = 2_000_000_000L;
+    private static final long LOAD_NANOS = 2_000_000_000L;
 
     /** The groups of a load share so many keys, so that all loads write the same amount of data. */
     private static final int KEYS = 64_000;
@@ -65,11 +66,15 @@ public final class GroupBench {
     }
 
     private String create(int count) {
+        List<CompletableFuture<?>> creations = new ArrayList<>();
         while (groups.size() < count) {
             String name = "space-" + groups.size();
-            client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+            Runnable creation =
+                    () -> client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+            creations.add(CompletableFuture.runAsync(creation, Thread::startVirtualThread));
             groups.add(client.keyspace(name));
         }
+        creations.forEach(CompletableFuture::join);
         return reach(count);
     }
 
@@ -92,32 +97,52 @@ public final class GroupBench {
     }
 
     private String kill(int count, ProcessHandle node) {
-        var load = CompletableFuture.runAsync(() -> putsPerSecond(count, count));
-        LockSupport.parkNanos(TURN_NANOS / 2);
+        var load = CompletableFuture.runAsync(() -> putsPerSecond(count, count, LOAD_NANOS));
+        LockSupport.parkNanos(LOAD_NANOS / 2);
         node.destroyForcibly();
         String reached = reach(count);
         load.join();
         return reached;
     }
 
-    /** The counts of groups take turns, so that a machine whose speed changes treats them alike. */
+    /**
+     * The counts of groups take turns, so that a machine whose speed changes treats them alike. The
+     * first part of a turn does not count, because it flushes what the one before has written.
+     */
     private String compare(int rounds, int callers) {
         Map<Integer, List<Long>> rates = new TreeMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (int count : COMPARED)
+            for (int count : COMPARED) {
+                putsPerSecond(count, callers, LOAD_NANOS);
                 rates.computeIfAbsent(count, _ -> new ArrayList<>())
-                        .add(putsPerSecond(count, callers));
+                        .add(putsPerSecond(count, callers, 2 * LOAD_NANOS));
+            }
         }
-        return rates.toString();
+        long ofOne = median(rates.get(1));
+        var line = new StringJoiner("; ");
+        rates.forEach(
+                (count, all) ->
+                        line.add(
+                                "%d: median %d, %d percent, of %s"
+                                        .formatted(
+                                                count,
+                                                median(all),
+                                                100 * median(all) / ofOne,
+                                                all)));
+        return line.toString();
     }
 
-    private long putsPerSecond(int count, int callers) {
+    private static long median(List<Long> all) {
+        return all.stream().sorted().toList().get(all.size() / 2);
+    }
+
+    private long putsPerSecond(int count, int callers, long nanos) {
         long begun = System.nanoTime();
         var done = new AtomicLong();
         List<CompletableFuture<Void>> ends =
                 Stream.generate(CompletableFuture<Void>::new).limit(callers).toList();
         for (int i = 0; i < callers; i++)
-            putUntil(groups.get(i % count), KEYS / count, begun + TURN_NANOS, done, ends.get(i));
+            putUntil(groups.get(i % count), KEYS / count, begun + nanos, done, ends.get(i));
         ends.forEach(CompletableFuture::join);
         return done.get() * 1_000_000_000 / (System.nanoTime() - begun);
     }
