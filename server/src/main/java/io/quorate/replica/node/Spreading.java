@@ -17,7 +17,7 @@ final class Spreading {
 
     private final NodeId self;
     private SortedSet<NodeId> votersBefore = new TreeSet<>();
-    private int groupsBefore;
+    private int newestBefore;
 
     /** Limited, because a member that is unfit to lead hands each group back. */
     private int movesLeft;
@@ -30,9 +30,10 @@ final class Spreading {
      * @param voters those that are up
      */
     void look(Collection<Ward> wards, SortedSet<NodeId> voters) {
-        if (wards.size() > groupsBefore || !votersBefore.containsAll(voters))
+        int newest = wards.stream().mapToInt(ward -> ward.group.value()).max().orElseThrow();
+        if (newest > newestBefore || !votersBefore.containsAll(voters))
             movesLeft = 2 * wards.size();
-        groupsBefore = wards.size();
+        newestBefore = newest;
         votersBefore = voters;
         if (movesLeft == 0 || wards.stream().anyMatch(Ward::isAsked)) return;
         List<NodeId> leaders =

@@ -117,9 +117,10 @@ public final class Steward {
         if (directory.homes().isEmpty()) return;
         rings.look();
         Members cluster = first().state.members().orElse(Members.NONE);
+        if (first().isAtHand()) freeNames();
         for (Home home : first().state.directory().homes()) {
             Ward ward = wards.get(home.group());
-            if (ward != null) look(home, ward, cluster);
+            if (ward != null && ward.isAtHand()) ward.follow(cluster);
         }
         leaveIfStranded(nowNanos);
         var voters = new TreeSet<>(first().engine.bearings().members().nextVoters());
@@ -135,13 +136,15 @@ public final class Steward {
         if (!zones.equals(state.directory().zones())) first().propose(new Command.SetZones(zones));
     }
 
-    private void look(Home home, Ward ward, Members cluster) {
-        // A keyspace ends in its own log first, so no write there succeeds after its name is free.
-        int keyspace = home.keyspace().id();
-        if (first().isAtHand() && ward.state.keyspaces().isDeleted(keyspace)) {
-            first().propose(new Command.DeleteKeyspace(keyspace));
+    /** A keyspace ends in its own log first, so no write there succeeds after its name is free. */
+    private void freeNames() {
+        for (Home home : first().state.directory().homes()) {
+            Ward ward = wards.get(home.group());
+            int keyspace = home.keyspace().id();
+            if (ward != null && ward.state.keyspaces().isDeleted(keyspace)) {
+                first().propose(new Command.DeleteKeyspace(keyspace));
+            }
         }
-        if (ward.isAtHand()) ward.follow(cluster);
     }
 
     /**

@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One consensus group in the care of the {@link Steward}, which asks it for one thing at a time.
+ * One consensus group in the care of the {@link Steward}, which asks for nothing new while a
+ * request is open.
  */
 final class Ward implements ChangeAnswer, WriteAnswer {
 
@@ -30,7 +31,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     final Engine engine;
     final KeyValueMachine state;
     private final Mailboxes mailboxes;
-    private boolean isAsked;
+    private int openRequests;
     private int heirs;
     private long earlierCommit = Long.MAX_VALUE;
     private Members followed = Members.NONE;
@@ -45,11 +46,11 @@ final class Ward implements ChangeAnswer, WriteAnswer {
 
     /** Whether this node leads the group, and has no request under way. */
     boolean isAtHand() {
-        return !isAsked && engine.bearings().leads();
+        return !isAsked() && engine.bearings().leads();
     }
 
     boolean isAsked() {
-        return isAsked;
+        return openRequests > 0;
     }
 
     /** Takes the next step towards the cluster's members, if there is one. */
@@ -104,23 +105,23 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     }
 
     private void ask(Arrival.Request request) {
-        isAsked = true;
+        openRequests++;
         mailboxes.post(group, request);
     }
 
     @Override
     public void done(Standing standing, Optional<NodeId> leader) {
-        isAsked = false;
+        openRequests--;
     }
 
     @Override
     public void done(Outcome outcome, Standing standing) {
-        isAsked = false;
+        openRequests--;
     }
 
     /** The next look finds what is still to do. */
     @Override
     public void failed(Failure failure) {
-        isAsked = false;
+        openRequests--;
     }
 }

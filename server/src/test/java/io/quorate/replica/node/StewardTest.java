@@ -165,9 +165,33 @@ final class StewardTest {
         Group group = create("a");
         run(1);
         assertEquals(List.of(1L), followed);
-        group.apply(CommandCodec.encode(new Command.DeleteKeyspace(home("a").keyspace().id())));
+        delete(group, "a");
         run(1);
         assertEquals(List.of(1L, 2L), followed);
+    }
+
+    @Test
+    void oneLookFreesTheNamesOfAllDeletedKeyspaces() {
+        for (int i = 0; i < 30; i++) delete(create("k" + i), "k" + i);
+        run(1);
+        assertEquals(List.of(), steward.directory().homes());
+    }
+
+    private void delete(Group group, String name) {
+        group.apply(CommandCodec.encode(new Command.DeleteKeyspace(home(name).keyspace().id())));
+    }
+
+    @Test
+    void aGroupThatTakesThePlaceOfADeletedOneIsSpreadToo() {
+        for (NodeId node : MEMBERS.ids()) residents.postAll(new Arrival.Met(node, 1, 1));
+        Group old = create("a");
+        run(1);
+        delete(old, "a");
+        run(1);
+        steward.forget(old.id);
+        create("b");
+        run(1);
+        assertEquals(List.of("2 to n2", "3 to n2"), asked);
     }
 
     @Test
