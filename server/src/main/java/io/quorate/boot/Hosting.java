@@ -76,8 +76,8 @@ final class Hosting implements Steward.Host, Holdings {
     /** Opens all residents of the stored roster, before the journal's thread and the loop start. */
     void begin(HostedGroup first, GroupStorage.Log log) throws IOException, JournalDamaged {
         hold(GroupId.FIRST, first);
-        stored.deleteEnded(dataDir());
-        openMissing(log);
+        deleteEnded();
+        for (Home home : stored.directory().homes()) hold(home, log);
     }
 
     private Path dataDir() {
@@ -101,12 +101,10 @@ final class Hosting implements Steward.Host, Holdings {
             if (!next.equals(stored)) next.write(dataDir());
             stored = next;
             moveOutEnded();
-            boolean areClosed = closeLeaving(AGAIN);
-            if (areClosed) stored.deleteEnded(dataDir());
-            openMissing(GroupStorage.Log.NONE);
-            if (!areClosed) tryAgain();
+            if (!closeLeaving(AGAIN) || !deleteEnded()) tryAgain();
+            openNew();
         } catch (IOException refused) {
-            LOG.error("cannot open or delete a group, and tries again: {}", refused.toString());
+            LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
             tryAgain();
         } catch (JournalDamaged | RuntimeException | Error broken) {
             if (!thread.isShutdown()) node.get().fatal().accept(broken);
@@ -134,12 +132,35 @@ final class Hosting implements Steward.Host, Holdings {
         return leaving.isEmpty();
     }
 
-    private void openMissing(GroupStorage.Log log) throws IOException, JournalDamaged {
+    /** Returns whether that worked. Files that stay must not keep other groups from opening. */
+    private boolean deleteEnded() {
+        try {
+            stored.deleteEnded(dataDir());
+            return true;
+        } catch (IOException refused) {
+            LOG.error("cannot delete the files of an ended group: {}", refused.toString());
+            return false;
+        }
+    }
+
+    private void openNew() throws JournalDamaged {
         for (Home home : stored.directory().homes()) {
             if (held.containsKey(home.group()) || thread.isShutdown()) continue;
-            hold(home.group(), open(home, log));
-            LOG.info("group={} keyspace={}", home.group().value(), home.keyspace().name());
+            try {
+                hold(home, GroupStorage.Log.NONE);
+            } catch (IOException refused) {
+                LOG.error(
+                        "cannot open group {}, and tries again: {}",
+                        home.group().value(),
+                        refused.toString());
+                tryAgain();
+            }
         }
+    }
+
+    private void hold(Home home, GroupStorage.Log log) throws IOException, JournalDamaged {
+        hold(home.group(), open(home, log));
+        LOG.info("group={} keyspace={}", home.group().value(), home.keyspace().name());
     }
 
     private Hosted open(Home home, GroupStorage.Log log) throws IOException, JournalDamaged {

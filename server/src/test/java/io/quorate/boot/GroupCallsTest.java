@@ -159,6 +159,32 @@ final class GroupCallsTest {
     }
 
     @Test
+    void aGroupThatCannotOpenKeepsNoLaterOneFromOpening() throws Exception {
+        put(2, to("orders"));
+        Path obstacle = Files.createFile(Roster.states(directory, new GroupId(3)));
+        var more = CreateKeyspaceInNewGroupRequest.newBuilder().setKeyspace(named("more")).build();
+        var _ = KeyspacesGrpc.newFutureStub(channel).createInNewGroup(more);
+        awaitKeyspaces(3);
+        assertEquals(4, create("last", "").getGroup());
+        assertEquals(4, put(4, to("last")).getGroup());
+        Files.delete(obstacle);
+        assertEquals(3, put(3, to("more")).getGroup());
+    }
+
+    private void awaitKeyspaces(int count) {
+        var keyspaces = KeyspacesGrpc.newBlockingStub(channel);
+        while (keyspaces.list(ListKeyspacesRequest.getDefaultInstance()).getKeyspacesCount()
+                < count) {}
+    }
+
+    @Test
+    void aHundredGroupsFitAndTheNextIsRefused() {
+        for (int i = 1; i < 100; i++) create("more-" + i, "");
+        assertRefused(ErrorReason.KEYSPACE_FULL, () -> create("last", ""));
+        assertEquals(101, put(101, to("more-99")).getGroup());
+    }
+
+    @Test
     void aGroupEndsWithItsKeyspaceAndTheNextOneOutlivesARestart() throws Exception {
         put(2, to("orders"));
         KeyspacesGrpc.newBlockingStub(in("2"))
