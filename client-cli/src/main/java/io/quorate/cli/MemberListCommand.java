@@ -22,6 +22,7 @@ import java.util.Locale;
             "COUNTS is 'voter' or 'learner', with an arrow to what the member becomes if a change",
             "is under way. MATCH is the last log entry that is known to be on the member's disk,",
             "and LAG how many entries that is behind the leader. Only a leader knows them.",
+            "Under Paxos, MATCH is the last entry that the member has learned.",
             "INCARNATION is the number of the member's data directory: a node with a new directory",
             "has another one. LIVENESS is what the members' probes say: 'alive', 'suspect', 'dead'",
             "or 'unknown'.",
@@ -48,9 +49,7 @@ final class MemberListCommand extends Subcommand {
         // Scripts take the last word of a row for the peer address.
         if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
         table.print(streams);
-        int writeQuorum = view.best().writeQuorum();
-        if (writeQuorum > 0)
-            streams.line("Write quorum: " + MemberWriteQuorumCommand.meaning(writeQuorum) + ".");
+        MemberWriteQuorumCommand.print(view.best().writeQuorum(), streams);
         String note = note(view);
         if (!note.isEmpty()) streams.line(note);
         return ExitCode.DONE;

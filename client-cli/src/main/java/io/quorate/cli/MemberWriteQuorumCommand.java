@@ -6,6 +6,7 @@ import io.quorate.client.KvClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 @Command(
@@ -13,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
         description = "Sets how many voters must hold a write. Only Paxos allows that.",
         footer = {
             "",
-            "With a write quorum of W among N voters, an election needs N - W + 1 of them, and W",
-            "lost disks may lose an acknowledged write. With 2 of 5, a leader goes on while three",
-            "voters are down, but cannot be replaced while two are down.",
+            "With a write quorum of W among N voters, an election needs N - W + 1 of them, and at",
+            "least a majority. W lost disks may lose an acknowledged write. With 2 of 5, a leader",
+            "goes on while three voters are down, but cannot be replaced while two are down.",
+            "'kvctl group describe' shows a write quorum while it is less than a majority.",
             "",
             "Examples:",
             "  kvctl member write-quorum 2",
@@ -53,11 +55,16 @@ final class MemberWriteQuorumCommand extends MemberChange {
     String told() {
         return voters.equals(MAJORITY)
                 ? "writes need a majority of the voters"
-                : meaning(Integer.parseInt(voters));
+                : meaning(Integer.parseInt(voters)) + ", while that is less than a majority";
+    }
+
+    /** Prints a line about a write quorum that is less than a majority. */
+    static void print(int size, Streams streams) throws IOException {
+        if (size > 0) streams.line("Write quorum: " + meaning(size) + ".");
     }
 
     /** What a write quorum costs, as a sentence without a full stop. */
-    static String meaning(int size) {
+    private static String meaning(int size) {
         return "writes need %s voters and elections all but %s, and %s lost disks may lose a write"
                 .formatted(size, size - 1, size);
     }

@@ -22,6 +22,7 @@ class WriteQuorumIT {
             for (KvdProcess node : cluster.nodes()) {
                 node.await(DEADLINE, "knows the write quorum", () -> knowsWriteQuorum(node));
             }
+            assertTrue(cluster.kvctl(0, "group", "describe", "1").text().contains("need 2 voters"));
             cluster.kvctl(0, "put", "before", "four voters");
 
             KvdProcess leader = cluster.awaitLeader();

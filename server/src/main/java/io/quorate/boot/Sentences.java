@@ -67,7 +67,7 @@ final class Sentences implements Observer {
                         .collect(Collectors.joining(", "));
         return switch (members.phase()) {
             case SETTLED -> "the members are " + names;
-            case CATCHING_UP -> "new members receive the log; the members are " + names;
+            case CATCHING_UP -> "the members are changing; now they are " + names;
             case JOINT -> "old and new members decide together: " + names;
         };
     }

@@ -12,6 +12,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.swim.Verdict;
+import io.quorate.core.vote.Quorums;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.v1.Liveness;
@@ -56,7 +57,10 @@ final class StatusDescription {
                         .setJournalBytes(storage.journalBytes())
                         .setStoreBytes(storage.storeBytes())
                         .setPhase(phase(engine.members()))
-                        .setWriteQuorum(engine.members().writeQuorum())
+                        .setWriteQuorum(
+                                Quorums.isFlexible(engine.members())
+                                        ? engine.members().writeQuorum()
+                                        : Members.MAJORITY)
                         .setCompactedRevision(replica.history().compacted())
                         .setRemovedRevision(replica.history().removed())
                         .setJournalSyncUs(storage.journalSyncMicros())

@@ -24,7 +24,8 @@ public final class Quorums {
         return new JointMembership(members.voters(), members.nextVoters(), members.learners());
     }
 
-    private static boolean isFlexible(Members members) {
+    /** Whether the write quorum is less than a majority. */
+    public static boolean isFlexible(Members members) {
         return members.writeQuorum() != Members.MAJORITY
                 && !members.isJoint()
                 && members.writeQuorum() < MajorityMembership.majority(members.voters().size());

@@ -5,10 +5,12 @@ import static io.quorate.core.engine.EngineKind.RAFT;
 import static io.quorate.core.paxos.Legislator.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,24 @@ class SideBySideTest {
                             "stalled follower, longest ms",
                             kind,
                             answerMillis(house, 1_000).getLast()));
+        }
+    }
+
+    @Test
+    void onlyPaxosWritesWhileMostOfFiveDisksStall() {
+        for (EngineKind kind : EngineKind.values()) {
+            Parliament house = house(kind, 5);
+            if (kind == PAXOS) house.at(1).asks(new MembershipChange.WriteQuorum(2));
+            house.pass(20);
+            for (int i : List.of(3, 4, 5)) house.at(i).isDiskStuck = true;
+            if (kind == RAFT) assertFalse(house.writes(house.at(1)));
+            else
+                assertEquals(
+                        2,
+                        shown(
+                                "three stalled, longest ms",
+                                kind,
+                                answerMillis(house, 1_000).getLast()));
         }
     }
 

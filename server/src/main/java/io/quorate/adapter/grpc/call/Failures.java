@@ -150,7 +150,7 @@ public final class Failures {
                     status(
                             Code.FAILED_PRECONDITION,
                             "too few of the voters that would remain are up, so the cluster could"
-                                    + " take no more writes; not done",
+                                    + " take no more writes, or elect no leader; not done",
                             notDone(ErrorReason.WOULD_LOSE_QUORUM));
             case Failure.WouldLoseSoundMajority _ ->
                     status(
