@@ -78,6 +78,8 @@ record Storage(
 
     private static Storage open(DataDirectory directory, KvdConfig config, StoreListener listener)
             throws IOException, JournalDamaged, JournalNewer {
+        // An earlier process may have renamed the roster, and ended before that was durable.
+        SealedFile.syncDirectory(directory.path());
         Optional<Ties> known = Ties.read(directory.path());
         Roster roster = Roster.read(directory.path());
         Journal journal =

@@ -307,9 +307,14 @@ final class Recovery {
                 Layout.segmentName(groups.oldestSegment()), 0, "the segment is missing");
     }
 
-    /** Removes what a power cut has left. Everything was checked before. */
+    /**
+     * Removes what a power cut has left. Everything was checked before. Old segments go last,
+     * because the batch that gives them up may not be durable yet.
+     */
     private void tidy() throws IOException {
         for (String leftover : leftovers) disk.delete(leftover);
+        disk.forceDirectory();
+        if (!segments.isEmpty()) cutTornTail(segments.getLast());
         Iterator<Segment> oldest = segments.iterator();
         while (oldest.hasNext()) {
             Segment segment = oldest.next();
@@ -319,8 +324,6 @@ final class Recovery {
             disk.delete(segment.name);
             disk.forceDirectory();
         }
-        disk.forceDirectory();
-        if (!segments.isEmpty()) cutTornTail(segments.getLast());
     }
 
     /**

@@ -43,6 +43,27 @@ class PowerCutTest {
         }
     }
 
+    /** The restart reads from the cache what is not on the disk, and must not delete by that. */
+    @Test
+    void aPowerCutInTheRestartAfterAKillLosesNothing() throws Exception {
+        long operations = operationsOfAllSteps();
+        for (long kill = 1; kill <= operations; kill++) {
+            for (int step = 1; step <= 4; step++) {
+                var disk = new MemoryDisk(kill);
+                int done = runUntilPowerIsCut(disk, kill);
+                disk.endProcess();
+                disk.cutPowerAt(disk.operations() + step);
+                try {
+                    Journal.open(disk, SMALL).close();
+                } catch (MemoryDisk.PowerCut expected) {
+                    // Or the restart was quicker.
+                }
+                disk.losePower(Kept.NOTHING);
+                checkAfterRestart(disk, done, "killed at " + kill + ", cut at step " + step);
+            }
+        }
+    }
+
     private static String replay(long cut, Kept kept) {
         return "-Dquorate.seed=" + SEED + ", power cut at operation " + cut + ", kept " + kept;
     }
