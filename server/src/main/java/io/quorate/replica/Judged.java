@@ -35,6 +35,11 @@ record Judged(
     }
 
     @Override
+    public long firstOrigin() {
+        return ports.snapshots().firstOrigin();
+    }
+
+    @Override
     public boolean isReceiving() {
         return snapshots.isReceiving();
     }

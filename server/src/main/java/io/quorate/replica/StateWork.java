@@ -123,6 +123,11 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
     }
 
     @Override
+    public long firstOrigin() {
+        return shelf.firstOrigin();
+    }
+
+    @Override
     public void take() {
         place.post(
                 Cost.FORCE,

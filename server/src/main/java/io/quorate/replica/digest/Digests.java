@@ -51,6 +51,9 @@ public final class Digests implements Timed {
         /** Asks a member for a snapshot that ends after the last entry applied here. */
         void askForState(NodeId member);
 
+        /** The index at which the state that the node started with had come as a snapshot, or 0. */
+        long firstOrigin();
+
         /** Whether a snapshot is arriving. */
         boolean isReceiving();
 
@@ -90,9 +93,7 @@ public final class Digests implements Timed {
     /** What this process knows about the rows of its store. */
     private enum Rows {
         UNREAD,
-        /**
-         * Not read yet, and an earlier process has reported damage, perhaps in an earlier state.
-         */
+        /** Not read yet, and an earlier process has reported damage. */
         DOUBTED,
         SOUND,
         ROTTEN
@@ -142,6 +143,7 @@ public final class Digests implements Timed {
         this.wishing = new Pace(limits.periodNanos());
         this.confirming = new Pace(limits.periodNanos());
         this.scrub = new Scrub(state, scrubbing, limits, scrubRate, scans, this::scrubbed);
+        this.installedIndex = owner.firstOrigin();
         // No entry is applied to a state after the one that condemned it. A state that has come
         // further is another one, from a member that had applied that entry and was not in doubt.
         if (state.isJustCompared()) takeToHeart();

@@ -9,6 +9,9 @@ import io.quorate.core.Bytes;
  */
 public interface Snapshots {
 
+    /** The index at which the state that the node started with had come as a snapshot, or 0. */
+    long firstOrigin();
+
     /** Takes a snapshot of the state; {@link SnapshotAnswer.Taken}. */
     void take();
 

@@ -28,6 +28,7 @@ public final class StateShelf implements AutoCloseable {
     private final Stores stores;
     private final StateKind kind;
     private final Checkpoints checkpoints;
+    private final long firstOrigin;
 
     private long liveNumber;
     private Store live;
@@ -35,13 +36,15 @@ public final class StateShelf implements AutoCloseable {
     private Optional<Store> finished = Optional.empty();
     private Optional<Store> replaced = Optional.empty();
 
-    private StateShelf(StateDisk disk, Stores stores, StateKind kind, long liveNumber, Store live) {
+    private StateShelf(StateDisk disk, Stores stores, StateKind kind, long liveNumber, Store live)
+            throws IOException {
         this.disk = disk;
         this.stores = stores;
         this.kind = kind;
         this.checkpoints = new Checkpoints(disk, stores, kind);
         this.liveNumber = liveNumber;
         this.live = live;
+        this.firstOrigin = Origin.read(disk.directory(StateNames.state(liveNumber)));
     }
 
     /**
@@ -71,7 +74,9 @@ public final class StateShelf implements AutoCloseable {
             }
             Incoming.forgetHashes(disk.directory(StateNames.state(number)));
             var shelf = new StateShelf(disk, stores, kind, number, live);
+            // A process that ended before its force may have left the mark only in the cache.
             if (isNew) shelf.mark(number);
+            else disk.root().forceDirectory();
             for (Disk.Name name : disk.root().list()) shelf.deleteIfOld(name);
             disk.root().forceDirectory();
             return shelf;
@@ -108,6 +113,14 @@ public final class StateShelf implements AutoCloseable {
     /** The live state. */
     public Store live() {
         return live;
+    }
+
+    /**
+     * The index at which the state that the shelf was opened with had come as a snapshot; 0 if it
+     * began here. Any thread may ask.
+     */
+    public long firstOrigin() {
+        return firstOrigin;
     }
 
     /**
@@ -206,6 +219,7 @@ public final class StateShelf implements AutoCloseable {
         finished = Optional.of(store);
         Optional<String> why = whyNotSound(store, all.manifest());
         if (why.isPresent()) drop();
+        else Origin.write(disk.directory(comingName()), all.manifest().applied().index());
         return why;
     }
 

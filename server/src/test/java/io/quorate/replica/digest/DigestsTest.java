@@ -46,16 +46,20 @@ class DigestsTest {
     private final List<String> shown = new ArrayList<>();
     private final List<DigestMessage> told = new ArrayList<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-    private final Digests digests =
-            new Digests(
-                    SELF,
-                    new Following(),
-                    state,
-                    (scan, _) -> scans.add(scan),
-                    LIMITS,
-                    LIMITS.newScrubRate(),
-                    Share.of(1),
-                    new Telling());
+    private long firstOrigin;
+    private final Digests digests = started();
+
+    private Digests started() {
+        return new Digests(
+                SELF,
+                new Following(),
+                state,
+                (scan, _) -> scans.add(scan),
+                LIMITS,
+                LIMITS.newScrubRate(),
+                Share.of(1),
+                new Telling());
+    }
 
     /** He was damaged, and has got a state that ends behind what he said so of. */
     @Test
@@ -73,6 +77,18 @@ class DigestsTest {
         assertFalse(digests.isSound(), "it is of this state");
     }
 
+    /** It would wait for the state of that old majority, which may be damaged by now. */
+    @Test
+    void aRestartRemembersWhichReportsAreOfAnEarlierState() {
+        state.apply(List.of(Entry.command(1, 1, putting(1))));
+        digests.installed();
+        compare(1, SOUND);
+        firstOrigin = 1;
+        assertTrue(started().isSound());
+        firstOrigin = 0;
+        assertFalse(started().isSound());
+    }
+
     /** It takes a majority to be replaced, and until there is one nobody else remembers. */
     @Test
     void whoHasSaidThatHeIsDamagedSaysSoAgainAfterARestart() {
@@ -84,7 +100,7 @@ class DigestsTest {
         assertEquals(List.of(new DigestMessage(2, damaged)), told);
     }
 
-    /** The report may be about a state that a snapshot replaced just before the restart. */
+    /** The damage may have been in memory, and so have ended with the process. */
     @Test
     void aSoundScrubEndsTheDoubtThatARestartLeft() {
         state.apply(List.of(Entry.command(1, 1, putting(1))));
@@ -183,6 +199,11 @@ class DigestsTest {
         @Override
         public void askForState(NodeId member) {
             throw new AssertionError("no majority is known");
+        }
+
+        @Override
+        public long firstOrigin() {
+            return firstOrigin;
         }
 
         @Override

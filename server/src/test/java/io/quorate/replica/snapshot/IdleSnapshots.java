@@ -6,6 +6,11 @@ import io.quorate.core.Bytes;
 class IdleSnapshots implements Snapshots {
 
     @Override
+    public long firstOrigin() {
+        return 0;
+    }
+
+    @Override
     public void take() {}
 
     @Override

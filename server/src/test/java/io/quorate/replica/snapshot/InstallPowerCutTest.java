@@ -51,8 +51,8 @@ class InstallPowerCutTest {
         INSTALLED
     }
 
-    private static MemoryStates begun() throws Exception {
-        var states = new MemoryStates(2);
+    private static MemoryStates begun(long seed) throws Exception {
+        var states = new MemoryStates(seed);
         try (StateShelf shelf = StateShelf.open(states, states)) {
             new Donor(shelf).puts("old", 10);
             assertTrue(shelf.flush());
@@ -77,20 +77,46 @@ class InstallPowerCutTest {
 
     @Test
     void theStateIsTheOneBeforeOrTheOneAfterWhenThePowerGoes() throws Exception {
-        MemoryStates whole = begun();
+        MemoryStates whole = begun(2);
         long first = whole.operations();
         assertEquals(Came.INSTALLED, installUntilPowerIsCut(whole));
         long operations = whole.operations();
         assertTrue(operations - first > 20, "only " + (operations - first) + " operations");
         for (long cut = first + 1; cut <= operations; cut++) {
             for (Kept kept : Kept.values()) {
-                MemoryStates states = begun();
+                MemoryStates states = begun(2);
                 states.cutPowerAt(cut);
                 Came came = installUntilPowerIsCut(states);
                 states.losePower(kept);
                 String where = "cut at " + cut + " of " + operations + ", kept " + kept;
                 cutPowerInRestart(states, cut);
                 check(states, came, where);
+            }
+        }
+    }
+
+    /**
+     * The restart may see a mark that is not durable, and must not delete the old state by that.
+     */
+    @Test
+    void aPowerCutInTheRestartAfterAKillLeavesOneOfThemToo() throws Exception {
+        MemoryStates whole = begun(2);
+        long first = whole.operations();
+        installUntilPowerIsCut(whole);
+        for (long kill = first + 1; kill <= whole.operations(); kill++) {
+            for (int seed = 0; seed < 60; seed++) {
+                int step = 1 + seed % 10;
+                MemoryStates states = begun(seed);
+                states.cutPowerAt(kill);
+                Came came = installUntilPowerIsCut(states);
+                states.cutPowerAt(states.operations() + step);
+                try {
+                    StateShelf.open(states, states);
+                } catch (MemoryDisk.PowerCut expected) {
+                    // Or the restart was quicker.
+                }
+                states.losePower(Kept.SOME_SECTORS);
+                check(states, came, "killed at " + kill + ", seed " + seed);
             }
         }
     }
@@ -115,10 +141,12 @@ class InstallPowerCutTest {
             assertEquals(Optional.of(Bytes.utf8(NEW)), installed, where);
             assertEquals(Optional.empty(), old, where);
             assertEquals(manifest.applied(), state.applied(), where);
+            assertEquals(manifest.applied().index(), shelf.firstOrigin(), where);
         } else {
             assertEquals(Came.NOT_INSTALLED, came, where);
             assertEquals(Optional.of(Bytes.utf8(OLD)), old, where);
             assertEquals(10, state.applied().index(), where);
+            assertEquals(0, shelf.firstOrigin(), where);
             donor.give(manifest, shelf);
             assertEquals(Optional.empty(), shelf.finish(manifest.id()), where);
             var now = new KeyValueMachine(shelf.install(manifest.id()));

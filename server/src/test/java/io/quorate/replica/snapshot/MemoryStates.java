@@ -199,6 +199,7 @@ public final class MemoryStates implements StateDisk, Stores {
         var store = new MemoryStore();
         StoreBatch batch = store.batch();
         for (Disk.Name name : directory.list()) {
+            if (!IS_OF_A_DATABASE.test(name.name())) continue;
             try (DiskFile file = directory.open(name.name())) {
                 ByteBuffer rows = ByteBuffer.allocate((int) file.size());
                 file.read(0, rows);
