@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Many seeds, one after the other on each of some threads. Runs share nothing, so how many threads
@@ -28,26 +27,21 @@ final class Campaign {
     record Result(Counts counts, List<SeedFailed> failures, List<Long> hashes) {}
 
     private final EngineKind engine;
-    private final LongUnaryOperator seedAt;
+    private final long firstSeed;
     private final AtomicLong next = new AtomicLong();
     private final long[] hashes;
     private final Counts counts = new Counts();
     private final List<SeedFailed> failures = new ArrayList<>();
 
-    private Campaign(EngineKind engine, LongUnaryOperator seedAt, int seeds) {
+    private Campaign(EngineKind engine, long firstSeed, int seeds) {
         this.engine = engine;
-        this.seedAt = seedAt;
+        this.firstSeed = firstSeed;
         hashes = new long[seeds];
     }
 
     /** Runs so many seeds from a first one on. */
     static Result run(EngineKind engine, long firstSeed, int seeds, int threads) {
-        return run(engine, place -> firstSeed + place, seeds, threads);
-    }
-
-    /** Runs the seeds that a function gives for the places 0, 1, 2 and so on. */
-    static Result run(EngineKind engine, LongUnaryOperator seedAt, int seeds, int threads) {
-        var campaign = new Campaign(engine, seedAt, seeds);
+        var campaign = new Campaign(engine, firstSeed, seeds);
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             workers.add(Thread.ofPlatform().name("simulation-" + i).start(campaign::work));
@@ -76,7 +70,7 @@ final class Campaign {
             var its = new Counts();
             long hash = 0;
             try {
-                hash = Simulation.run(engine, seedAt.applyAsLong(i), its);
+                hash = Simulation.run(engine, firstSeed + i, its);
             } catch (SeedFailed failed) {
                 if (!goesOnAfter(failed)) return;
             }

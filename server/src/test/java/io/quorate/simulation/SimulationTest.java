@@ -33,9 +33,6 @@ final class SimulationTest {
     /** Not more than four, because each run needs its own part of the heap. */
     private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
-    /** A range that is known to pass. Runs with several groups have had no long campaign yet. */
-    private static final long FIXED_FIRST_SEED = 1_620_224_349_580_500L;
-
     /** The seeds of a tree without history. */
     private static final long FALLBACK_SEED = 20_261_121;
 
@@ -45,11 +42,10 @@ final class SimulationTest {
     void everySeedKeepsEveryPromiseAndRunsRepeatInAnotherProcess() throws Exception {
         EngineKind engine = EngineKind.RAFT;
         long first = firstSeed();
-        System.out.printf("simulation: seeds from %d and from %d%n", first, FIXED_FIRST_SEED);
+        System.out.printf("simulation: seeds from %d%n", first);
         Path hashes = directory.resolve("hashes");
         Process other = inAnotherProcess(first, hashes);
-        Campaign.Result result =
-                Campaign.run(engine, place -> seedAt(place, first), SEEDS, THREADS);
+        Campaign.Result result = Campaign.run(engine, first, SEEDS, THREADS);
         int otherExit = other.waitFor();
         System.out.print(result.counts().report());
         for (SeedFailed failed : result.failures()) {
@@ -86,12 +82,6 @@ final class SimulationTest {
                 "situations of Paxos that were never met");
         assertEquals(
                 result.hashes().subList(0, 5), Campaign.run(EngineKind.PAXOS, 1, 5, 1).hashes());
-    }
-
-    /** Every third seed has several groups. Beyond the repeated ones, these are always the same. */
-    private static long seedAt(long place, long first) {
-        boolean isFixed = place % 3 == 0 && place >= REPEATED_SEEDS;
-        return (isFixed ? FIXED_FIRST_SEED : first) + place;
     }
 
     /** Enough has happened for the seeds to mean something. */
