@@ -1,6 +1,5 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.file.FileStates;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.NodeId;
@@ -63,7 +62,7 @@ record GroupStorage(
             throws IOException, JournalDamaged {
         Path path = Roster.states(config.node().dataDir(), home.group());
         var stores = new RocksStores(path, budgets.stores(), listener);
-        StateShelf shelf = StateShelf.open(FileStates.open(path), stores);
+        StateShelf shelf = StateShelf.open(Roster.open(path), stores);
         try {
             if (!Founding.found(shelf.live(), home, epoch))
                 throw new IOException("the store in " + path + " takes no writes");

@@ -1,6 +1,5 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.file.FileStates;
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.RingReading;
@@ -46,7 +45,7 @@ final class HostedRing implements Hosted {
             throws IOException, JournalDamaged {
         Path path = Roster.states(node.config().node().dataDir(), home.group());
         var stores = new RocksStores(path, node.budgets().stores(), listener);
-        StateShelf shelf = StateShelf.open(FileStates.open(path), stores, StateKind.RING);
+        StateShelf shelf = StateShelf.open(Roster.open(path), stores, StateKind.RING);
         try {
             Recovered recovered =
                     log.after(home.group(), RingStore.applied(shelf.live()), Members.NONE);

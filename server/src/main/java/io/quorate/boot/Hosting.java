@@ -76,8 +76,9 @@ final class Hosting implements Steward.Host, Holdings {
     /** Opens all residents of the stored roster, before the journal's thread and the loop start. */
     void begin(HostedGroup first, GroupStorage.Log log) throws IOException, JournalDamaged {
         hold(GroupId.FIRST, first);
-        deleteEnded();
+        boolean areDeleted = deleteEnded();
         for (Home home : stored.directory().homes()) hold(home, log);
+        if (!areDeleted) tryAgain();
     }
 
     private Path dataDir() {
@@ -133,14 +134,17 @@ final class Hosting implements Steward.Host, Holdings {
     }
 
     /** Returns whether that worked. Files that stay must not keep other groups from opening. */
-    private boolean deleteEnded() {
-        try {
-            stored.deleteEnded(dataDir());
-            return true;
-        } catch (IOException refused) {
-            LOG.error("cannot delete the files of an ended group: {}", refused.toString());
-            return false;
+    private boolean deleteEnded() throws IOException {
+        boolean areAllGone = true;
+        for (GroupId ended : stored.endedOnDisk(dataDir())) {
+            try {
+                Roster.delete(dataDir(), ended);
+            } catch (IOException refused) {
+                LOG.error("cannot delete ended group {}: {}", ended.value(), refused.toString());
+                areAllGone = false;
+            }
         }
+        return areAllGone;
     }
 
     private void openNew() throws JournalDamaged {

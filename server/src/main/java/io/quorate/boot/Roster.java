@@ -35,6 +35,13 @@ record Roster(Directory directory, long epoch) {
         return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
     }
 
+    /** Opens such a directory durably, also if an earlier process made it and ended at once. */
+    static FileStates open(Path states) throws IOException {
+        FileStates opened = FileStates.open(states);
+        SealedFile.syncDirectory(states.toAbsolutePath().getParent());
+        return opened;
+    }
+
     void write(Path dataDir) throws IOException {
         if (!Files.exists(dataDir.resolve(FILE))) Identity.raiseFormat(dataDir);
         String encoded = HexFormat.of().formatHex(directory.encode().toArray());
@@ -64,13 +71,14 @@ record Roster(Directory directory, long epoch) {
         return roster;
     }
 
-    /** Deletes the states of groups that have ended. They must be closed. */
-    void deleteEnded(Path dataDir) throws IOException {
-        for (GroupId group : onDisk(dataDir)) {
-            if (!directory.hasEnded(group)) continue;
-            FileStates.open(dataDir.resolve(GROUPS))
-                    .deleteDirectory(Integer.toString(group.value()));
-        }
+    /** The groups that have ended, and still have files. */
+    List<GroupId> endedOnDisk(Path dataDir) throws IOException {
+        return onDisk(dataDir).stream().filter(directory::hasEnded).toList();
+    }
+
+    /** Deletes the states of a group. They must be closed. */
+    static void delete(Path dataDir, GroupId group) throws IOException {
+        FileStates.open(dataDir.resolve(GROUPS)).deleteDirectory(Integer.toString(group.value()));
     }
 
     private static List<GroupId> onDisk(Path dataDir) throws IOException {

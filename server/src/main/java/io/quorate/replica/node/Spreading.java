@@ -2,6 +2,7 @@ package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Spread;
+import io.quorate.core.engine.GroupId;
 
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +18,7 @@ final class Spreading {
 
     private final NodeId self;
     private SortedSet<NodeId> votersBefore = new TreeSet<>();
-    private int newestBefore;
+    private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
     /** Limited, because a member that is unfit to lead hands each group back. */
     private int movesLeft;
@@ -30,10 +31,11 @@ final class Spreading {
      * @param voters those that are up
      */
     void look(Collection<Ward> wards, SortedSet<NodeId> voters) {
-        int newest = wards.stream().mapToInt(ward -> ward.group.value()).max().orElseThrow();
-        if (newest > newestBefore || !votersBefore.containsAll(voters))
+        var groups = new TreeSet<GroupId>();
+        wards.forEach(ward -> groups.add(ward.group));
+        if (!groupsBefore.containsAll(groups) || !votersBefore.containsAll(voters))
             movesLeft = 2 * wards.size();
-        newestBefore = newest;
+        groupsBefore = groups;
         votersBefore = voters;
         if (movesLeft == 0 || wards.stream().anyMatch(Ward::isAsked)) return;
         List<NodeId> leaders =
