@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * What the callers of a run see, taken down from outside and judged by the public checkers, which
@@ -46,6 +47,7 @@ final class Recording {
     private final List<Merge> merges = new ArrayList<>();
     private final Map<Long, Set<Guarantee>> promises = new TreeMap<>();
     private final Queue<Unasked> unasked = new ArrayDeque<>();
+    private final List<Operation> unknown = new ArrayList<>();
     private final Counters counters;
 
     /** Each such change has a client of its own, far above the callers' numbers. */
@@ -186,6 +188,7 @@ final class Recording {
 
     /** The caller was told that nobody knows. */
     void unknown(Operation operation) {
+        unknown.add(operation);
         ended(operation, new Outcome.Unknown());
     }
 
@@ -197,7 +200,7 @@ final class Recording {
     void requireRight() {
         applied(Long.MAX_VALUE);
         var history = recorder.history();
-        requireRight(history);
+        requireRight(history, putsWithoutEffect());
         counters.requireRight();
         requireHolds(
                 "what its sessions were promised",
@@ -206,11 +209,52 @@ final class Recording {
 
     /** Demands of any history that it is linearizable, and right by its revisions. */
     static void requireRight(History history) {
+        requireRight(history, Set.of());
+    }
+
+    /**
+     * @param needless unknown operations that a search may leave out once it has run out of steps.
+     *     That proves no less, because an order need not contain an unknown operation
+     */
+    private static void requireRight(History history, Set<Integer> needless) {
         requireHolds(
                 "linearizable",
                 Linearizability.check(
-                        history, Linearizability.STEPS_MAX_DEFAULT, RevisionOrder::places));
+                        history,
+                        Linearizability.STEPS_MAX_DEFAULT,
+                        all -> placesWithout(all, needless)));
         requireHolds("right by its revisions", RevisionOrder.check(history));
+    }
+
+    private Set<Integer> putsWithoutEffect() {
+        Set<Integer> found = new TreeSet<>();
+        for (Operation operation : unknown) {
+            boolean deletes =
+                    operation.wish instanceof Operation.Wish.Delete
+                            || operation.wish instanceof Operation.Wish.DeleteRange;
+            if (!deletes && operation.tookEffectAt == 0) found.add(ids.get(operation.number));
+        }
+        return found;
+    }
+
+    private static UnaryOperator<io.quorate.verify.Operation> placesWithout(
+            History history, Set<Integer> needless) {
+        UnaryOperator<io.quorate.verify.Operation> places = RevisionOrder.places(history);
+        return one -> needless.contains(one.id()) ? leftOut(one) : places.apply(one);
+    }
+
+    private static io.quorate.verify.Operation leftOut(io.quorate.verify.Operation one) {
+        return new io.quorate.verify.Operation(
+                one.id(),
+                one.client(),
+                one.session(),
+                one.sequence(),
+                one.invocation(),
+                one.invoked(),
+                one.completed(),
+                one.invokedNanos(),
+                one.endedNanos(),
+                new Outcome.Fail());
     }
 
     private boolean isPromised(io.quorate.verify.Operation operation, Guarantee guarantee) {
