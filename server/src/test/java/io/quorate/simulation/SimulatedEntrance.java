@@ -74,8 +74,12 @@ final class SimulatedEntrance {
         return takes(peer, incarnation);
     }
 
-    /** Whether a peer's messages are heard. */
+    /**
+     * Whether a peer's messages are heard. On a real link they follow a hello, so a newcomer that
+     * has restarted learns of its peers again.
+     */
     boolean hears(NodeId peer, long incarnation) {
+        if (members.isEmpty() && !belonging.takesPart()) greeters.add(peer);
         return belonging.takesPart() && takes(peer, incarnation);
     }
 

@@ -239,6 +239,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         host.burn();
         world.event("notes", host.index(), event.getClass().getSimpleName().hashCode(), event);
         Transfers.saw(world, event);
+        if (event instanceof SnapshotEvent.Installed) soundness.installed();
     }
 
     @Override

@@ -54,6 +54,11 @@ final class Soundness {
         }
     }
 
+    /** A snapshot has brought a verdict of its own. */
+    void installed() {
+        alarmed = Collections.emptySortedSet();
+    }
+
     /** Whose states the last comparison found bad. */
     SortedSet<NodeId> alarmed() {
         return alarmed;
