@@ -93,6 +93,11 @@ final class Settling {
             var prober = new Prober(client, FILLING_BYTES);
             prober.next();
             patience.until("a write", prober::isDone);
+            // A node that gets one snapshot after the other writes nothing to its journal.
+            long written = world.ledger().applied();
+            patience.until(
+                    "a node that keeps up",
+                    () -> !holds(host) || replica(host).status().appliedIndex() >= written);
         }
         world.saw(Situation.QUIET_GROUPS_FREED_THE_JOURNAL);
     }

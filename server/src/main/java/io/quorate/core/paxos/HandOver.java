@@ -35,6 +35,7 @@ final class HandOver {
     private final Seat seat;
     private Stage stage = Stage.NONE;
     private Optional<Peer> heir = Optional.empty();
+    private boolean isHeirNamed;
     private long request;
     private long learnedAtBegin;
     private long drainUntilNanos;
@@ -60,6 +61,7 @@ final class HandOver {
         } else {
             stage = Stage.DRAINING;
             heir = leadership.peers.find(to.get());
+            isHeirNamed = wanted.isPresent();
             request = asked;
             learnedAtBegin = roles.learner().learned();
             drainUntilNanos = seat.nowNanos() + seat.config.timeoutNanos() / APPLY_PART;
@@ -101,14 +103,28 @@ final class HandOver {
                                 .thenComparing(peer -> peer.id));
     }
 
-    /** An heir that is far behind is not told, because nobody would lead while it catches up. */
+    /**
+     * An heir that is far behind is not told, because nobody would lead while it catches up. Unless
+     * the caller has named it, a better one takes its place: a new leader has heard nobody yet.
+     */
     void tellWhenDue(Leadership leadership) {
-        if (stage != Stage.DRAINING || heir.orElseThrow().learned() < learnedAtBegin) return;
+        if (stage != Stage.DRAINING) return;
+        if (!isHeirNamed && isHeirBehind()) heir = bestHeir(leadership).or(() -> heir);
+        if (isHeirBehind()) return;
         boolean isDrained = roles.delivery().applied() == leadership.commander.placed();
         if (!isDrained && !seat.hasCome(drainUntilNanos)) return;
         if (!couldElect(leadership)) return;
         stage = Stage.TOLD;
         leadership.bequeath(heir.get());
+    }
+
+    private boolean isHeirBehind() {
+        return heir.orElseThrow().learned() < learnedAtBegin;
+    }
+
+    /** Whether this node was told to begin a ballot, and still has time for it. */
+    boolean hasTold(NodeId node) {
+        return stage == Stage.TOLD && heir().equals(Optional.of(node));
     }
 
     void leadershipEnded() {

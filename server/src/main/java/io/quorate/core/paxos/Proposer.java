@@ -196,7 +196,7 @@ final class Proposer {
         highestRound = Math.max(highestRound, refused.promised());
         if (refused.round() != roles.acceptor().promised().round()) return;
         if (isInPhase2()) {
-            if (leadership.get().outlasts(from)) return;
+            if (leadership.get().outlasts(from) || handOver.hasTold(from)) return;
             startOver(from + " has promised ballot " + refused.promised());
         } else if (scout.isPresent()) {
             scout = Optional.empty();

@@ -1,0 +1,46 @@
+package io.quorate.core.paxos;
+
+import static io.quorate.core.paxos.Legislator.n;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Input;
+import io.quorate.core.paxos.PaxosMessage.Refused;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+/** Leaders with damaged states must not pass the leadership among themselves for ever. */
+class HandOverTest {
+
+    private final Parliament house = new Parliament(5, 5);
+
+    @Test
+    void aLeaderThatHasHeardNobodyYetFindsAnHeirThatKeepsUp() {
+        house.cutOff(3);
+        assertTrue(house.writes(house.at(1)));
+        house.at(1).takes(new Input.TransferLeadership(1, Optional.of(n(2))));
+        house.until(house.at(2)::leads);
+        house.at(2).takes(new Input.TransferLeadership(2, Optional.empty()));
+        house.pass(100);
+        assertEquals(n(4), house.leader().orElseThrow().id);
+    }
+
+    @Test
+    void aLeaderDoesNotOutbidTheHeirThatItHasTold() {
+        house.at(1).effects.clear();
+        house.at(1).takes(new Input.TransferLeadership(1, Optional.of(n(2))));
+        house.loss =
+                (from, to, message) ->
+                        to.equals(n(1)) && !(from.equals(n(2)) && message instanceof Refused);
+        house.pass(100);
+        assertTrue(
+                house.at(1).did(Effect.Note.class).stream()
+                        .noneMatch(note -> note.event() instanceof Event.CampaignBegan));
+        assertEquals(n(2), house.leader().orElseThrow().id);
+    }
+}
