@@ -105,11 +105,14 @@ final class HandOver {
 
     /**
      * An heir that is far behind is not told, because nobody would lead while it catches up. Unless
-     * the caller has named it, a better one takes its place: a new leader has heard nobody yet.
+     * the caller has named it, a better one takes its place once it has had time to answer: a new
+     * leader has heard nobody yet.
      */
     void tellWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;
-        if (!isHeirNamed && isHeirBehind()) heir = bestHeir(leadership).or(() -> heir);
+        if (!isHeirNamed && isHeirBehind() && seat.hasCome(drainUntilNanos)) {
+            heir = bestHeir(leadership).or(() -> heir);
+        }
         if (isHeirBehind()) return;
         boolean isDrained = roles.delivery().applied() == leadership.commander.placed();
         if (!isDrained && !seat.hasCome(drainUntilNanos)) return;

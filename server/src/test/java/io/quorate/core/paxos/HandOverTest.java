@@ -31,6 +31,18 @@ class HandOverTest {
     }
 
     @Test
+    void theNextInOrderStaysTheHeirIfItOnlyAnswersLater() {
+        house.at(1).takes(new Input.TransferLeadership(1, Optional.of(n(2))));
+        house.loss = (from, _, _) -> from.equals(n(3));
+        house.until(house.at(2)::leads);
+        house.at(2).takes(new Input.TransferLeadership(2, Optional.empty()));
+        house.pass(10);
+        house.loss = (_, _, _) -> false;
+        house.pass(100);
+        assertEquals(n(3), house.leader().orElseThrow().id);
+    }
+
+    @Test
     void aLeaderDoesNotOutbidTheHeirThatItHasTold() {
         house.at(1).effects.clear();
         house.at(1).takes(new Input.TransferLeadership(1, Optional.of(n(2))));
