@@ -1,24 +1,13 @@
 package io.quorate.boot;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.quorate.testkit.process.FreePorts;
+
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /** Command lines of nodes that run in tests. */
 final class NodeFlags {
-
-    private static final int PORTS_FIRST = 15_000;
-
-    /** From here on, the system takes ports for outgoing connections. */
-    private static final int PORTS_END = 32_000;
-
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private NodeFlags() {}
 
@@ -55,14 +44,6 @@ final class NodeFlags {
     }
 
     private static String freeAddress() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(PORTS_FIRST, PORTS_END);
-            if (!GIVEN.add(port)) continue;
-            try (var free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + free.getLocalPort();
-            } catch (IOException taken) {
-                // Another one is free.
-            }
-        }
+        return "127.0.0.1:" + FreePorts.take();
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.process;
 
+import io.quorate.testkit.process.FreePorts;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,9 +42,9 @@ final class ServerProcess implements AutoCloseable {
 
     private final Process process;
     private final Path log;
-    private final int clientPort = freePort();
-    private final int peerPort = freePort();
-    private final int httpPort = freePort();
+    private final int clientPort = FreePorts.take();
+    private final int peerPort = FreePorts.take();
+    private final int httpPort = FreePorts.take();
 
     /**
      * Starts it and waits until it leads.
@@ -93,14 +93,6 @@ final class ServerProcess implements AutoCloseable {
                     .toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
-        }
-    }
-
-    private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException none) {
-            throw new UncheckedIOException(none);
         }
     }
 

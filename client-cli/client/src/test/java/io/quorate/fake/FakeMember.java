@@ -58,7 +58,7 @@ public final class FakeMember {
     private final AtomicBoolean liesOnce = new AtomicBoolean();
     private volatile String liesOf = "";
     private volatile long clusterId;
-    private volatile int port;
+    private volatile int port = KeptPorts.take();
     private volatile int pageKeys = 2;
     private volatile Duration pagePause = Duration.ZERO;
     private volatile boolean namesLeader = true;
@@ -79,7 +79,6 @@ public final class FakeMember {
         while (true) {
             try {
                 server = server().start();
-                port = server.getPort();
                 return;
             } catch (IOException stillTaken) {
                 // The JDK gives a listener's port back a little after it is closed.
@@ -91,7 +90,7 @@ public final class FakeMember {
 
     /** Starts it at another port. */
     public void move() {
-        port = 0;
+        port = KeptPorts.take();
         start();
     }
 

@@ -6,15 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +31,8 @@ final class EtcdTargetTest {
         Path etcd = Path.of("/usr/bin/etcd");
         boolean isRequired = "required".equals(System.getenv("QUORATE_TOOLS"));
         assumeTrue(Files.isExecutable(etcd) || isRequired, "etcd is not installed");
-        int port = freePort();
-        int peerPort = freePort();
+        int port = FreePorts.take();
+        int peerPort = FreePorts.take();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + peerPort;
         Process process =
@@ -85,12 +83,6 @@ final class EtcdTargetTest {
             } catch (StatusRuntimeException notYet) {
                 Thread.yield();
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Underway;
 import io.quorate.replica.history.HistoryStatus;
 import io.quorate.replica.node.OnlyGroup;
+import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +66,8 @@ final class FindingPeersTest {
             var services = new MutableHandlerRegistry();
             server =
                     NettyServerBuilder.forAddress(
-                                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                                    new InetSocketAddress(
+                                            InetAddress.getLoopbackAddress(), FreePorts.take()))
                             .executor(loop.loop)
                             .fallbackHandlerRegistry(services)
                             .build()
@@ -119,7 +121,7 @@ final class FindingPeersTest {
 
     @BeforeEach
     void start() throws IOException {
-        left = new ServerSocket(0, 9, InetAddress.getLoopbackAddress());
+        left = new ServerSocket(FreePorts.take(), 9, InetAddress.getLoopbackAddress());
         oldAddress = "127.0.0.1:" + left.getLocalPort();
         stayed = new Side(N1, Role.LEADER);
         moved = new Side(N2, Role.FOLLOWER);
