@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 final class FollowingMembersTest {
 
@@ -58,6 +59,14 @@ final class FollowingMembersTest {
         Members group = after(FIRST, new MembershipChange.Replace(N2, N3, "a:3"));
         assertEquals(Optional.empty(), Following.next(group, FIRST));
         assertEquals(Optional.empty(), Following.next(group, Members.NONE));
+    }
+
+    @Test
+    void aRemovedIdThatAnOldClusterNamesKeepsNoNewNodeOut() {
+        Members group = after(FIRST, new MembershipChange.Remove(new TreeSet<>(Set.of(N2))));
+        Members old =
+                after(FIRST, new MembershipChange.AddLearners(new TreeMap<>(Map.of(N3, "a:3"))));
+        assertEquals(Set.of(N1, N3), followed(group, old).ids());
     }
 
     @Test

@@ -1,0 +1,49 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.core.Reason;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A member of the first release would feed the messages of every group to group 1. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class GroupVersionTest {
+
+    @Test
+    void noGroupIsMadeWhileAMemberMayRunTheFirstRelease(@TempDir Path directory)
+            throws CannotStart {
+        List<Throwable> fatal = new CopyOnWriteArrayList<>();
+        List<KvdConfig> three =
+                NodeFlags.ofThree(directory).stream().map(GroupVersionTest::config).toList();
+        try (var _ = Node.start(three.get(0), fatal::add);
+                var _ = Node.start(three.get(1), fatal::add);
+                var client = KvClient.of(three.get(0).addresses().clientListen().toString())) {
+            var keyspaces =
+                    client.with(client.options().withTimeout(Duration.ofMinutes(1))).keyspaces();
+            var refused =
+                    assertThrows(
+                            NotDoneException.class,
+                            () -> keyspaces.createInNewGroup("orders", KeyspaceLimits.NONE));
+            assertEquals(Reason.UNSUPPORTED, refused.reason());
+        }
+        assertEquals(List.of(), fatal);
+    }
+
+    private static KvdConfig config(List<String> flags) {
+        return assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+    }
+}
