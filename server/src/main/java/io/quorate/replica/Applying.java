@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Passes committed entries to the state machine, in batches of bounded size. While the store is
- * stalled, the entries wait here in order, and every turn offers them again.
+ * stalled, the entries wait here in order, and every turn offers them again. They also wait here
+ * while {@link Lingering} lets them gather.
  */
 final class Applying {
 
@@ -36,18 +37,21 @@ final class Applying {
 
     private final KeyValueMachine state;
     private final Limits limits;
+    private final Lingering lingering;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private boolean isGivenUp;
     private int batches;
     private long work;
 
-    Applying(KeyValueMachine state, Limits limits) {
+    Applying(KeyValueMachine state, Limits limits, Lingering lingering) {
         this.state = state;
         this.limits = limits;
+        this.lingering = lingering;
     }
 
     void commit(List<Entry> entries) {
         committed.addAll(entries);
+        lingering.committed(entries);
     }
 
     /**
@@ -84,13 +88,19 @@ final class Applying {
     }
 
     /** Whether this turn may apply another batch. */
-    boolean hasTime() {
+    boolean isDue(long nowNanos) {
+        return !lingering.goesOn(nowNanos) && hasTime();
+    }
+
+    private boolean hasTime() {
         return batches < BATCHES_A_TURN_MAX && work < WORK_A_TURN_MAX;
     }
 
-    /** Entries still wait after a turn, because it had no time left or the store is stalled. */
+    /**
+     * Entries still wait after a turn: they gather, it had no time left, or the store is stalled.
+     */
     void arm(Alarm alarm) {
-        alarm.after(hasTime() ? STALL_NANOS : 0);
+        if (!lingering.arm(alarm)) alarm.after(hasTime() ? STALL_NANOS : 0);
     }
 
     /**
@@ -98,7 +108,7 @@ final class Applying {
      *
      * @return how many entries were applied, or empty if the store is stalled
      */
-    Optional<Integer> applyBatch(Listener listener) {
+    Optional<Integer> applyBatch(long nowNanos, Listener listener) {
         List<Entry> batch = nextBatch();
         Optional<List<Outcome>> outcomes = state.apply(batch);
         if (outcomes.isEmpty()) return Optional.empty();
@@ -109,6 +119,7 @@ final class Applying {
             committed.poll();
             listener.applied(batch.get(i), outcomes.get().get(i));
         }
+        if (committed.isEmpty()) lingering.begin(nowNanos);
         return Optional.of(count);
     }
 
@@ -116,7 +127,7 @@ final class Applying {
      * Whether an entry compares digests. A batch ends with it, because the digest of exactly this
      * state is needed.
      */
-    private static boolean comparesDigests(Entry entry) {
+    static boolean comparesDigests(Entry entry) {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.comparesDigests(entry.payload());
     }
 

@@ -47,6 +47,7 @@ public final class Replica implements Resident {
     private final Proposing writes;
     private final Reads reads;
     private final PendingChanges changes = new PendingChanges();
+    private final Lingering lingering;
     private final Applying applying;
     private final Compaction compaction;
     private final Removal removal;
@@ -58,19 +59,9 @@ public final class Replica implements Resident {
     private final List<Timed> timed;
 
     private Members connected;
+    private boolean isNew;
     private boolean isInstalling;
     private long nowNanos;
-
-    /** The only replica of its node. */
-    public Replica(
-            NodeId self,
-            GroupId group,
-            Engine engine,
-            KeyValueMachine state,
-            ReplicaPorts ports,
-            Limits limits) {
-        this(self, group, engine, state, ports, limits, Rates.of(limits));
-    }
 
     public Replica(
             NodeId self,
@@ -84,6 +75,7 @@ public final class Replica implements Resident {
         this.bearings = engine.bearings();
         this.state = state;
         this.ports = ports;
+        this.isNew = !group.isFirst() && bearings.round() == 0;
         this.raising = new Raising(bearings, state);
         this.clocking = new Clocking(bearings, state);
         this.serving = new Serving(bearings, state);
@@ -91,7 +83,9 @@ public final class Replica implements Resident {
         this.writes = new Proposing(clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
-        this.applying = new Applying(state, limits);
+        // The node's other groups wait for the directory in group 1.
+        this.lingering = new Lingering(group.isFirst() ? () -> true : this::isStateNeeded);
+        this.applying = new Applying(state, limits, lingering);
         this.snapshots =
                 new Snapshotting(group, ports, limits, rates, engine, this.new Snapshotted());
         this.compaction =
@@ -172,6 +166,9 @@ public final class Replica implements Resident {
     @Override
     public void turn(long now, Queue<Arrival> arrivals) {
         nowNanos = now;
+        applying.turnBegins();
+        if (isNew) step(new Input.Founded());
+        isNew = false;
         if (!bearings.leads()) fitness.follows(nowNanos);
         ports.watches().tick(nowNanos, bearings.leader().isPresent());
         for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
@@ -209,6 +206,7 @@ public final class Replica implements Resident {
                 else writes.gather(write);
             }
             case Arrival.Reading read -> {
+                if (lingering.end()) apply();
                 Optional<Failure> obstacle = admission.whyNotRead();
                 if (obstacle.isPresent()) read.answer().failed(obstacle.get());
                 else reads.take(nowNanos, read);
@@ -285,8 +283,8 @@ public final class Replica implements Resident {
      * between.
      */
     private void apply() {
-        for (applying.turnBegins(); applying.hasTime() && mayApply(); ) {
-            Optional<Integer> count = applying.applyBatch(this::applied);
+        while (mayApply() && applying.isDue(nowNanos)) {
+            Optional<Integer> count = applying.applyBatch(nowNanos, this::applied);
             if (count.isEmpty()) {
                 fitness.stalled(nowNanos);
                 ports.observer().storeStalled();
@@ -298,6 +296,10 @@ public final class Replica implements Resident {
             step(new Input.Applied(state.applied().index()));
         }
         if (digests.isGivenUp() && applying.giveUp()) step(new Input.StateGivenUp());
+    }
+
+    private boolean isStateNeeded() {
+        return bearings.leads() || requestsInFlight() > 0 || ports.watches().size() > 0;
     }
 
     private boolean mayApply() {

@@ -22,7 +22,8 @@ class ApplyingTest {
     private static final int READS = 3;
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-    private final Applying applying = new Applying(state, Limits.defaults());
+    private final Applying applying =
+            new Applying(state, Limits.defaults(), new Lingering(() -> true));
 
     /** Heartbeats leave between two turns. Each of these entries reads 33 MiB. */
     @Test
@@ -46,7 +47,7 @@ class ApplyingTest {
 
     private void turn() {
         applying.turnBegins();
-        while (applying.hasTime() && !applying.isIdle()) applying.applyBatch((_, _) -> {});
+        while (applying.isDue(0) && !applying.isIdle()) applying.applyBatch(0, (_, _) -> {});
     }
 
     private static Entry entry(long index, Command command) {

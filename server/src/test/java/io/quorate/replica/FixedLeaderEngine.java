@@ -98,6 +98,7 @@ final class FixedLeaderEngine implements Engine {
                     Input.StateGivenUp _,
                     Input.Met _,
                     Input.ConnectionClosed _,
+                    Input.Founded _,
                     Input.Resign _ -> {}
         }
         return effects;

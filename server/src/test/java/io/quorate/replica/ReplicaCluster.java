@@ -59,6 +59,10 @@ final class ReplicaCluster {
 
     /** Members need not have the same limits. */
     ReplicaCluster(int size, Function<NodeId, Limits> limits, Engines engines) {
+        this(GroupId.FIRST, size, limits, engines);
+    }
+
+    ReplicaCluster(GroupId group, int size, Function<NodeId, Limits> limits, Engines engines) {
         var ids = new TreeSet<NodeId>();
         for (int i = 1; i <= size; i++) ids.add(new NodeId("n" + i));
         Members first = Members.withoutAddresses(ids, List.of());
@@ -66,6 +70,7 @@ final class ReplicaCluster {
             members.add(
                     new ReplicaMember(
                             id,
+                            group,
                             limits.apply(id),
                             recovered -> engines.make(id, recovered),
                             first,

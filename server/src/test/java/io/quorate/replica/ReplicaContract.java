@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Recovered;
 
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,14 @@ abstract class ReplicaContract {
 
     ReplicaCluster cluster(Limits limits) {
         return new ReplicaCluster(3, limits, this::engine);
+    }
+
+    /** The election timeout is 300 ms. */
+    @Test
+    void aNewGroupElectsItsFirstLeaderWithoutWaitingForATimeout() {
+        var cluster = new ReplicaCluster(new GroupId(2), 3, _ -> Limits.defaults(), this::engine);
+        cluster.run(100);
+        assertTrue(cluster.members().stream().anyMatch(each -> each.status().engine().leads()));
     }
 
     @Test

@@ -45,6 +45,7 @@ final class ReplicaMember implements Durability, Observer {
     private static final JournalLimits JOURNAL = new JournalLimits(256 << 10, 16 << 10);
 
     private final NodeId id;
+    private final GroupId group;
     private final Limits limits;
     private final Function<Recovered, Engine> engines;
     private final Members first;
@@ -59,6 +60,7 @@ final class ReplicaMember implements Durability, Observer {
     private Journal journal;
     private KeyValueMachine state;
     private Replica replica;
+    private WatchHub watches;
 
     /** The replica that has had its first tick. */
     private Replica ticked;
@@ -77,11 +79,13 @@ final class ReplicaMember implements Durability, Observer {
 
     ReplicaMember(
             NodeId id,
+            GroupId group,
             Limits limits,
             Function<Recovered, Engine> engines,
             Members first,
             Outbox outbox) {
         this.id = id;
+        this.group = group;
         this.limits = limits;
         this.engines = engines;
         this.first = first;
@@ -98,19 +102,13 @@ final class ReplicaMember implements Durability, Observer {
             var work = new StateWork(shelf, steps, this::answered);
             state = new KeyValueMachine(shelf.live());
             Recovered recovered =
-                    journal.recovered(GroupId.FIRST, state.applied())
+                    journal.recovered(group, state.applied())
                             .withMembers(state.members().orElse(first));
             rates = Rates.of(limits);
-            var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches());
-            replica =
-                    new Replica(
-                            id,
-                            GroupId.FIRST,
-                            engines.apply(recovered),
-                            state,
-                            ports,
-                            limits,
-                            rates);
+            watches = new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
+            var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches);
+            Engine engine = engines.apply(recovered);
+            replica = new Replica(id, group, engine, state, ports, limits, rates);
             isUp = true;
         } catch (IOException | JournalDamaged | JournalNewer e) {
             throw new AssertionError(id + " does not start", e);
@@ -122,9 +120,8 @@ final class ReplicaMember implements Durability, Observer {
         return rates.another();
     }
 
-    /** Nobody watches here. */
-    private WatchHub watches() {
-        return new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
+    WatchHub watches() {
+        return watches;
     }
 
     /** Begins anew on another store, which must be empty; it is not to crash from then on. */
@@ -221,7 +218,7 @@ final class ReplicaMember implements Durability, Observer {
         if (persists.isEmpty()) return;
         List<Append> appends = new ArrayList<>();
         for (Effect.Persist persist : persists) {
-            appends.add(new Append(GroupId.FIRST, persist.records()));
+            appends.add(new Append(group, persist.records()));
         }
         long ticket = persists.getLast().ticket();
         persists.clear();
@@ -295,7 +292,7 @@ final class ReplicaMember implements Durability, Observer {
     }
 
     long journalFirstIndex() {
-        return journal.firstIndex(GroupId.FIRST);
+        return journal.firstIndex(group);
     }
 
     long releasedIndex() {
@@ -357,11 +354,11 @@ final class ReplicaMember implements Durability, Observer {
         }
     }
 
-    /** Whether it knows its state to be another than it should be. */
     int clusterVersion() {
         return state.clusterVersion();
     }
 
+    /** Whether it knows its state to be another than it should be. */
     boolean isCondemned() {
         return isCondemned;
     }

@@ -101,6 +101,12 @@ public sealed interface Input {
      */
     record Resign() implements Input {}
 
+    /**
+     * The group has just been founded, so there is no leader to wait for. The node campaigns soon,
+     * unless a lease may bind it.
+     */
+    record Founded() implements Input {}
+
     /** The turn has no more inputs. The engine now emits the effects that it gathered. */
     record TurnEnds() implements Input {}
 }

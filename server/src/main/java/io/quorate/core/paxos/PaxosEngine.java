@@ -106,6 +106,7 @@ public final class PaxosEngine implements Engine {
             case Input.Reconfigure it -> requests.reconfigure(it.request(), it.target());
             case Input.TransferLeadership it -> requests.transfer(it.request(), it.to());
             case Input.Resign() -> proposer.resign();
+            case Input.Founded() -> proposer.beginSoon("the group is new");
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long slot) -> applied(slot);
             case Input.StateGivenUp() -> roles.delivery().stateGivenUp();

@@ -160,8 +160,12 @@ final class Proposer {
         if (!following.leader().equals(Optional.of(peer))) return;
         following.reads.giveUp();
         roles.loyalty().leaderIsGone();
-        if (seat.hasCome(roles.loyalty().leasesEndNanos()))
-            canvass.beginSoon("the leader's connection closed");
+        beginSoon("the leader's connection closed");
+    }
+
+    /** Stops waiting for a leader, unless one may hold a lease. */
+    void beginSoon(String why) {
+        if (seat.hasCome(roles.loyalty().leasesEndNanos())) canvass.beginSoon(why);
     }
 
     /** The node is about to learn values from another. */

@@ -96,16 +96,16 @@ final class Election {
     }
 
     /**
-     * Stops waiting for the last leader, so this node votes again and campaigns soon. It keeps its
+     * Stops waiting for a leader, so this node votes again and campaigns soon. It keeps its
      * promises for leases.
      */
-    void leaderConnectionClosed() {
+    void campaignSoon(String reason) {
         if (isBound()) return;
         isLeaderLive = false;
         long range = state.config.closedDelayMaxNanos() - state.config.closedDelayMinNanos();
         long delay = state.config.closedDelayMinNanos() + random.nextLong(range);
         deadlineNanos = state.nowNanos() + delay;
-        why = "the leader's connection closed";
+        why = reason;
     }
 
     /** A node that has stopped leading has no leader to wait for. */

@@ -138,6 +138,7 @@ public final class RaftEngine implements Engine {
             case Input.TransferLeadership(long request, Optional<NodeId> to) ->
                     transfer.begin(request, to);
             case Input.Resign() -> resign();
+            case Input.Founded() -> election.campaignSoon("the group is new");
             case Input.TurnEnds() -> turnEnds();
         }
         return state.outbox.drain();
@@ -232,7 +233,7 @@ public final class RaftEngine implements Engine {
         replication.connectionClosed(peer);
         if (!state.isLedBy(peer)) return;
         followerReads.giveUp();
-        election.leaderConnectionClosed();
+        election.campaignSoon("the leader's connection closed");
     }
 
     private void turnEnds() {

@@ -214,19 +214,21 @@ final class RaftState {
 
     /** Takes a role. "at most one leader can be elected in a given term" (section 5.2). */
     void become(Role next, Optional<NodeId> nextLeader) {
-        if (nextLeader.isPresent()) {
+        if (nextLeader.isPresent() && !nextLeader.equals(leaderOfTerm)) {
             InvariantViolation.require(
-                    leaderOfTerm.isEmpty() || leaderOfTerm.equals(nextLeader),
+                    leaderOfTerm.isEmpty(),
                     "term %d has two leaders: %s and %s",
                     currentTerm,
                     leaderOfTerm,
                     nextLeader);
             leaderOfTerm = nextLeader;
         }
-        EngineStatus.Role before = publicRole();
-        role = next;
-        if (publicRole() != before) {
-            outbox.note(new Event.RoleChanged(publicRole(), currentTerm));
+        if (next != role) {
+            EngineStatus.Role before = publicRole();
+            role = next;
+            if (publicRole() != before) {
+                outbox.note(new Event.RoleChanged(publicRole(), currentTerm));
+            }
         }
         if (!leader.equals(nextLeader)) {
             leader = nextLeader;

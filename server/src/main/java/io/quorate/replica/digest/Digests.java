@@ -238,9 +238,9 @@ public final class Digests implements Timed {
     @Override
     public void arm(Alarm alarm) {
         scrub.arm(alarm);
-        if (isToCompare()) comparing.arm(alarm);
-        if (isToWish()) wishing.arm(alarm);
-        if (isToAskForState()) askingForState.arm(alarm);
+        comparing.arm(alarm, this::isToCompare);
+        wishing.arm(alarm, this::isToWish);
+        askingForState.arm(alarm, this::isToAskForState);
     }
 
     /** Reports once a period that the last comparison still holds. Heartbeats bring the turns. */

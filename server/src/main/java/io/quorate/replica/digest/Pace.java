@@ -2,6 +2,8 @@ package io.quorate.replica.digest;
 
 import io.quorate.core.Alarm;
 
+import java.util.function.BooleanSupplier;
+
 /** Lets something happen at most once a period. The first time it may happen at once. */
 final class Pace {
 
@@ -15,7 +17,7 @@ final class Pace {
 
     /** Whether it may happen now. If so, the next period begins. */
     boolean take(long nowNanos) {
-        if (hasHappened && nowNanos - lastNanos < periodNanos) return false;
+        if (isWithinPeriod(nowNanos)) return false;
         hasHappened = true;
         lastNanos = nowNanos;
         return true;
@@ -26,9 +28,16 @@ final class Pace {
         hasHappened = false;
     }
 
-    /** Sets the alarm to the end of the period. */
-    void arm(Alarm alarm) {
-        if (hasHappened) alarm.at(lastNanos + periodNanos);
-        else alarm.atOnce();
+    /**
+     * Sets the alarm to when it may happen. Whether it is wanted is asked only after the period,
+     * because that costs more in each turn than one needless turn.
+     */
+    void arm(Alarm alarm, BooleanSupplier isWanted) {
+        if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);
+        else if (isWanted.getAsBoolean()) alarm.atOnce();
+    }
+
+    private boolean isWithinPeriod(long nowNanos) {
+        return hasHappened && nowNanos - lastNanos < periodNanos;
     }
 }

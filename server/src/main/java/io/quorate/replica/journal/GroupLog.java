@@ -47,6 +47,9 @@ final class GroupLog {
 
     private int growingBytes;
 
+    /** No entry has ever had a higher index, so a later one replaces none. */
+    private long highest;
+
     /**
      * @param hole what the group may have lost, if nothing else is known of it
      */
@@ -149,7 +152,8 @@ final class GroupLog {
     void entry(Segment segment, int batchAt, int from, int to, long index) {
         if (index <= released) return;
         rounds.remove(index);
-        giveWayTo(index);
+        if (index <= highest) giveWayTo(index);
+        highest = Math.max(highest, index);
         if (growing != null
                 && growing.last + 1 == index
                 && growing.segment == segment

@@ -214,6 +214,7 @@ public final class WatchHub {
         nowNanos = now;
         if (hasLeader) leaderlessSinceNanos = Optional.empty();
         else if (leaderlessSinceNanos.isEmpty()) leaderlessSinceNanos = Optional.of(now);
+        if (places == 0) return;
         if (isLeaderlessForLong()) endSome(new WatchEnd.NoLeader());
         marks.due(nowNanos, this::owesMark);
     }
@@ -221,7 +222,7 @@ public final class WatchHub {
     /** Says when the hub needs a turn: for a mark, or because there is no leader. */
     public void arm(Alarm alarm, boolean hasLeader) {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
-        if (watchers.isEmpty()) return;
+        if (places == 0) return;
         marks.arm(alarm);
         leaderlessSinceNanos.ifPresent(since -> alarm.at(since + limits.leaderlessNanos()));
     }

@@ -25,6 +25,7 @@ import io.quorate.replica.Failure;
 import io.quorate.replica.Limits;
 import io.quorate.replica.Observer;
 import io.quorate.replica.Outbox;
+import io.quorate.replica.Rates;
 import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
@@ -181,7 +182,8 @@ class NodeLoopTest {
                 engine,
                 state,
                 new ReplicaPorts(unreached, unreached, work, work, work, work, unreached, watches),
-                Limits.defaults());
+                Limits.defaults(),
+                Rates.of(Limits.defaults()));
     }
 
     /** A page that was read, a snapshot that was taken: whoever wanted it is gone. */

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** A sink that keeps what it was sent, and takes as much at a time as the test lets it. */
-final class RecordingSink implements WatchSink {
+public final class RecordingSink implements WatchSink {
 
     private final List<Sending> sendings = new ArrayList<>();
     private Optional<WatchEnd> end = Optional.empty();
     private int room;
 
-    RecordingSink(int room) {
+    public RecordingSink(int room) {
         this.room = room;
     }
 

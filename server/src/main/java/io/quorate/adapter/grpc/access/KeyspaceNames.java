@@ -120,13 +120,13 @@ public final class KeyspaceNames {
 
     /** Whether this node knows the keyspaces of a write and of its fence. */
     boolean knows(RequestContext write) {
-        return find(write.getKeyspace()).isPresent()
-                && (!write.hasFence() || find(write.getFence().getKeyspace()).isPresent());
+        return ofWrite(write).isPresent();
     }
 
     /** The keyspace of a write, if this node knows it. */
     public Optional<Integer> ofWrite(RequestContext write) {
-        return knows(write) ? find(write.getKeyspace()) : Optional.empty();
+        boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
+        return knowsFence ? find(write.getKeyspace()) : Optional.empty();
     }
 
     /**
