@@ -108,6 +108,7 @@ public final class Digests implements Timed {
     private final DigestLimits limits;
     private final Owner owner;
     private final Scrub scrub;
+    private final Donors donors;
     private final Pace comparing;
     private final Pace wishing;
     private final Pace confirming;
@@ -121,7 +122,6 @@ public final class Digests implements Timed {
     /** The members whose states are right, if this one has to be replaced; otherwise empty. */
     private SortedSet<NodeId> majority = NOBODY;
 
-    private Optional<NodeId> asked = Optional.empty();
     private boolean isWished;
     private boolean isUnderWay;
 
@@ -139,6 +139,7 @@ public final class Digests implements Timed {
         this.state = state;
         this.limits = limits;
         this.owner = owner;
+        this.donors = new Donors(self, bearings);
         this.comparing = new Pace(limits.periodNanos());
         this.wishing = new Pace(limits.periodNanos());
         this.confirming = new Pace(limits.periodNanos());
@@ -190,7 +191,7 @@ public final class Digests implements Timed {
 
     /** Whether a snapshot from this member is acceptable. */
     public boolean mayComeFrom(NodeId member) {
-        return majority.isEmpty() || majority.contains(member);
+        return majority.isEmpty() || donors.include(member, majority);
     }
 
     /** The current status. */
@@ -230,8 +231,7 @@ public final class Digests implements Timed {
             owner.send(bearings.leader().orElseThrow(), DigestMessage.wish(said()));
         }
         if (isToAskForState() && askingForState.take(nowNanos)) {
-            asked = Optional.of(nextToAsk());
-            owner.askForState(asked.get());
+            owner.askForState(donors.next(majority));
         }
     }
 
@@ -276,13 +276,6 @@ public final class Digests implements Timed {
             if (report.node().equals(self)) return !report.said().equals(said());
         }
         return true;
-    }
-
-    private NodeId nextToAsk() {
-        for (NodeId member : majority) {
-            if (asked.isEmpty() || member.compareTo(asked.get()) > 0) return member;
-        }
-        return majority.first();
     }
 
     /** Proposes the command that compares all states. */
@@ -378,7 +371,7 @@ public final class Digests implements Timed {
         if (!isSound()) owner.event(new DigestEvent.Replaced());
         rows = Rows.SOUND;
         majority = NOBODY;
-        asked = Optional.empty();
+        donors.reset();
         askingForState.reset();
         installedIndex = state.applied().index();
         scrub.breakOff();

@@ -17,6 +17,7 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.DigestScan;
 import io.quorate.core.state.KeyValueMachine;
@@ -46,6 +47,9 @@ class DigestsTest {
     private final List<String> shown = new ArrayList<>();
     private final List<DigestMessage> told = new ArrayList<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+    private final List<NodeId> askedForState = new ArrayList<>();
+    private NodeId leader = LEADER;
+    private Members members = MEMBERS;
     private long firstOrigin;
     private final Digests digests = started();
 
@@ -98,6 +102,8 @@ class DigestsTest {
         var comes = new Said.Comes(state.revision(), state.digest());
         Said damaged = new Said.Damaged(Optional.of(comes));
         assertEquals(List.of(new DigestMessage(2, damaged)), told);
+        digests.tick(0);
+        assertEquals(List.of(), askedForState, "no majority is known");
     }
 
     /** The damage may have been in memory, and so have ended with the process. */
@@ -117,6 +123,25 @@ class DigestsTest {
         scrub();
         compare(1);
         assertTrue(digests.isSound());
+    }
+
+    /** Raft's seed 1087407193652759 waited for ever. */
+    @Test
+    void theLeaderGivesTheStateOnceAllOfTheMajorityAreRemoved() {
+        state.apply(List.of(Entry.command(1, 1, putting(1))));
+        compare(1, SOUND);
+        leader = new NodeId("n4");
+        List<Member> left = Members.withoutAddresses(List.of(SELF, leader), List.of()).members();
+
+        members = new Members(Members.Phase.SETTLED, left, List.of(THIRD));
+        digests.tick(0);
+        assertFalse(digests.mayComeFrom(leader));
+
+        members = new Members(Members.Phase.SETTLED, left, List.of(LEADER, THIRD));
+        digests.tick(SECOND_NANOS);
+        assertTrue(digests.mayComeFrom(leader));
+        assertFalse(digests.mayComeFrom(new NodeId("n5")));
+        assertEquals(List.of(LEADER, leader), askedForState);
     }
 
     private void scrub() {
@@ -151,7 +176,7 @@ class DigestsTest {
         digests.applied(index, command);
     }
 
-    private static final class Following implements Bearings {
+    private final class Following implements Bearings {
 
         @Override
         public EngineStatus.Role role() {
@@ -165,7 +190,7 @@ class DigestsTest {
 
         @Override
         public Optional<NodeId> leader() {
-            return Optional.of(LEADER);
+            return Optional.of(leader);
         }
 
         @Override
@@ -180,7 +205,7 @@ class DigestsTest {
 
         @Override
         public Members members() {
-            return MEMBERS;
+            return members;
         }
     }
 
@@ -198,7 +223,7 @@ class DigestsTest {
 
         @Override
         public void askForState(NodeId member) {
-            throw new AssertionError("no majority is known");
+            askedForState.add(member);
         }
 
         @Override

@@ -1,0 +1,52 @@
+package io.quorate.replica.digest;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Bearings;
+
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * The members from which a state that is given up may be replaced: those of the majority that has
+ * condemned it. The member applies no later verdict, so it never learns of another majority. If all
+ * of them are removed, it takes the leader's state, as a new member would.
+ */
+final class Donors {
+
+    private final NodeId self;
+    private final Bearings bearings;
+    private Optional<NodeId> asked = Optional.empty();
+
+    Donors(NodeId self, Bearings bearings) {
+        this.self = self;
+        this.bearings = bearings;
+    }
+
+    boolean include(NodeId member, SortedSet<NodeId> majority) {
+        return majority.contains(member) || substitute(majority).equals(Optional.of(member));
+    }
+
+    /** Whom to ask next. The members of the majority take turns. */
+    NodeId next(SortedSet<NodeId> majority) {
+        NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
+        asked = Optional.of(next);
+        return next;
+    }
+
+    /** The state was replaced. */
+    void reset() {
+        asked = Optional.empty();
+    }
+
+    private Optional<NodeId> substitute(SortedSet<NodeId> majority) {
+        if (!majority.stream().allMatch(bearings.members()::isRemoved)) return Optional.empty();
+        return bearings.leader().filter(leader -> !leader.equals(self));
+    }
+
+    private NodeId afterTheLast(SortedSet<NodeId> majority) {
+        for (NodeId member : majority) {
+            if (asked.isEmpty() || member.compareTo(asked.get()) > 0) return member;
+        }
+        return majority.first();
+    }
+}
