@@ -7,10 +7,12 @@ usage() {
 Usage: groups.sh [--warmup ROUNDS] [--rounds ROUNDS] [--callers N] [--crowd N]
 
 Starts three nodes on loopback, with the default timeouts, and prints:
+- what an idle node takes with group 1 alone and with 100 groups, and how long all nodes then take
+  to start again;
 - how soon 20 groups write again when each node in turn is killed under load;
 - puts a second over 1, 8 and 64 groups, of 256 callers and of a crowd of 4096, in 7 rounds each
   after 5 of warm-up;
-- what an idle node takes with 100 groups, and how long all nodes take to start again.
+- how long all nodes take to start again after that load.
 
 Needs 'mvn -q -DskipTests package' first, jq and curl.
 TEXT
@@ -52,12 +54,35 @@ idle() {
         "$((($(metric 0 quorate_disk_wal_write_bytes_total) - written) / 20)) written to the journal"
 }
 
+start_cluster() {
+    for i in 0 1 2; do start_node "$i"; done
+    for i in 0 1 2; do await_ready "$i"; done
+    start_load
+}
+
+# Prints how soon $1 groups write again.
+restart_cluster() {
+    for i in 0 1 2; do stop_node "$i"; done
+    for i in 0 1 2; do start_node "$i"; done
+    echo "all nodes started, $1 groups write again: $(order reach "$1")"
+}
+
 prepare
 warn_if_busy
-for i in 0 1 2; do start_node "$i"; done
-for i in 0 1 2; do await_ready "$i"; done
-start_load
+
+# These groups hold next to no data, which would fill the caches that all groups share.
+start_cluster
 echo "idle, group 1 alone: $(idle)"
+order create 100 >/dev/null
+echo "idle, 100 new groups: $(idle)"
+restart_cluster 100
+echo "idle, 100 groups after the start: $(idle)"
+end_load
+for i in 0 1 2; do stop_node "$i"; done
+rm -r "$work"/data-* "$work/phases"
+: >"$work/load.jsonl"
+
+start_cluster
 order create 20 >/dev/null
 for i in 0 1 2; do
     sleep 4
@@ -71,10 +96,5 @@ order compare "$warmup" "$callers" >/dev/null
 for each in "$callers" "$crowd"; do
     echo "puts a second of $each callers, by number of groups: $(order compare "$rounds" "$each")"
 done
-order create 100 >/dev/null
-echo "idle after the load, 100 groups: $(idle)"
-for i in 0 1 2; do stop_node "$i"; done
-for i in 0 1 2; do start_node "$i"; done
-echo "all nodes started, 100 groups write again: $(order reach 100)"
-echo "idle after the start, 100 groups: $(idle)"
+restart_cluster 64
 end_load
