@@ -399,6 +399,8 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
+              <!-- Also if Maven runs on it. Otherwise tools would run on the 'java' of the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
