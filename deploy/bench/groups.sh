@@ -7,8 +7,8 @@ usage() {
 Usage: groups.sh [--warmup ROUNDS] [--rounds ROUNDS] [--callers N] [--crowd N]
 
 Starts three nodes on loopback, with the default timeouts, and prints:
-- what an idle node takes with group 1 alone and with 100 groups, and how long all nodes then take
-  to start again;
+- what an idle node takes with group 1 alone, with 10 and with 100 groups, and how long all nodes
+  then take to start again;
 - how soon 20 groups write again when each node in turn is killed under load;
 - puts a second over 1, 8 and 64 groups, of 256 callers and of a crowd of 4096, in 7 rounds each
   after 5 of warm-up;
@@ -73,8 +73,10 @@ warn_if_busy
 # These groups hold next to no data, which would fill the caches that all groups share.
 start_cluster
 echo "idle, group 1 alone: $(idle)"
-order create 100 >/dev/null
-echo "idle, 100 new groups: $(idle)"
+for count in 10 100; do
+    order create "$count" >/dev/null
+    echo "idle, $count new groups: $(idle)"
+done
 restart_cluster 100
 echo "idle, 100 groups after the start: $(idle)"
 end_load

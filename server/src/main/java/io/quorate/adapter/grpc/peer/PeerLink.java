@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
@@ -46,7 +47,7 @@ final class PeerLink {
     private static final long RECONNECT_MILLIS = 100;
 
     /** How often to measure the round trip to the peer. */
-    private static final long PING_MILLIS = 1_000;
+    private static final long PING_NANOS = 1_000_000_000;
 
     /** How many bytes may wait for a slow connection: several windows of appended entries. */
     private static final long WAITING_BYTES_MAX = 16L << 20;
@@ -316,13 +317,14 @@ final class PeerLink {
             ping();
         }
 
-        /** Sends a ping unless one is still under way. */
+        /** Sends a ping unless one is still under way. The next one leaves with a heartbeat. */
         private void ping() {
             if (!isCurrent(this)) return;
-            loop.schedule(this::ping, PING_MILLIS, TimeUnit.MILLISECONDS);
+            long now = System.nanoTime();
+            loop.schedule(this::ping, Alarm.nextBeat(now, PING_NANOS) - now, TimeUnit.NANOSECONDS);
             if (isPinging || !requests.isReady()) return;
             isPinging = true;
-            pingedNanos = System.nanoTime();
+            pingedNanos = now;
             requests.onNext(PeerFrame.newBuilder().setPing(++lastPing).build());
         }
 
