@@ -23,7 +23,9 @@ read_numbers minutes "$@"
 # The clock ticks that each node has taken.
 ticks() {
     local pid
-    for pid in "${pids[@]}"; do awk '{ printf "%d ", $14 + $15 }' "/proc/$pid/stat"; done
+    for pid in "${pids[@]}"; do
+        awk '{ printf "%d ", $14 + $15 }' "/proc/$pid/stat" || fail "a node has ended"
+    done
 }
 
 prepare
@@ -34,7 +36,8 @@ echo "n$(leader) leads"
 for ((minute = 1; minute <= minutes; minute++)); do
     before=$(ticks)
     sleep 60
-    echo "$minute $before $(ticks)" | awk -v percent="$(($(getconf CLK_TCK) * 60))e-2" '{
+    after=$(ticks)
+    echo "$minute $before $after" | awk -v percent="$(($(getconf CLK_TCK) * 60))e-2" '{
         printf "minute %d: n0 %.2f, n1 %.2f, n2 %.2f\n", $1,
             ($5 - $2) / percent, ($6 - $3) / percent, ($7 - $4) / percent }'
 done

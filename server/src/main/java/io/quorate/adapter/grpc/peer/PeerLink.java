@@ -317,7 +317,9 @@ final class PeerLink {
             ping();
         }
 
-        /** Sends a ping unless one is still under way. The next one leaves with a heartbeat. */
+        /**
+         * Sends a ping unless one is still under way. Whole seconds usually fall on a heartbeat.
+         */
         private void ping() {
             if (!isCurrent(this)) return;
             long now = System.nanoTime();
