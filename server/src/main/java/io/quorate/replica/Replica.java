@@ -216,6 +216,7 @@ public final class Replica implements Resident {
             case Arrival.Tick _ -> tick();
             case Arrival.FromPeer peer -> {
                 switch (peer.message()) {
+                    case SnapshotMessage.Needed _ when digests.isDivided() -> {} // It may be wrong.
                     case SnapshotMessage message ->
                             snapshots.receive(nowNanos, peer.from(), message);
                     case DigestMessage message -> digests.receive(peer.from(), message);

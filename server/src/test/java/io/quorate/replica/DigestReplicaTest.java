@@ -247,6 +247,30 @@ class DigestReplicaTest {
         assertInstanceOf(Failure.StatesDivided.class, write.failure().orElseThrow());
     }
 
+    /** With a copy, one of the two states would win by chance. */
+    @Test
+    void aMemberThatWaitsForAStateGetsNoneDuringADivision() {
+        ReplicaCluster cluster = cluster(3, COMPARING);
+        cluster.disturb(
+                message ->
+                        message instanceof SnapshotMessage
+                                ? ReplicaCluster.Fate.LOST
+                                : ReplicaCluster.Fate.IN_TIME);
+        ReplicaMember waiting = follower(cluster);
+        goWrong(waiting);
+        cluster.runUntil("a verdict", waiting::isCondemned);
+        ReplicaMember leader = cluster.leader();
+        for (ReplicaMember member : cluster.members()) {
+            if (member != leader && member != waiting) goWrong(member);
+        }
+        awaitDivision(cluster);
+        cluster.run(100);
+        cluster.disturb(_ -> ReplicaCluster.Fate.IN_TIME);
+        cluster.run(5_000);
+        assertFalse(waiting.hasBeenReplaced());
+        assertNothingIsWritten(cluster);
+    }
+
     /** One who does not tell may still differ, whoever leads, and whatever was restarted. */
     @Test
     void aDivisionLastsWhileOneOfThemIsSilent() {

@@ -191,7 +191,7 @@ public final class Digests implements Timed {
 
     /** Whether a snapshot from this member is acceptable. */
     public boolean mayComeFrom(NodeId member) {
-        return majority.isEmpty() || donors.include(member, majority);
+        return majority.isEmpty() || donors.admit(member, majority);
     }
 
     /** The current status. */

@@ -5,6 +5,7 @@ import io.quorate.core.engine.Bearings;
 
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The members from which a state that is given up may be replaced: those of the majority that has
@@ -15,6 +16,7 @@ final class Donors {
 
     private final NodeId self;
     private final Bearings bearings;
+    private final SortedSet<NodeId> substitutes = new TreeSet<>();
     private Optional<NodeId> asked = Optional.empty();
 
     Donors(NodeId self, Bearings bearings) {
@@ -22,8 +24,10 @@ final class Donors {
         this.bearings = bearings;
     }
 
-    boolean include(NodeId member, SortedSet<NodeId> majority) {
-        return majority.contains(member) || substitute(majority).equals(Optional.of(member));
+    /** Whether this member's state will do. A transfer may outlast its sender's leadership. */
+    boolean admit(NodeId member, SortedSet<NodeId> majority) {
+        substitute(majority).ifPresent(substitutes::add);
+        return majority.contains(member) || substitutes.contains(member);
     }
 
     /** Whom to ask next. The members of the majority take turns. */
@@ -35,6 +39,7 @@ final class Donors {
 
     /** The state was replaced. */
     void reset() {
+        substitutes.clear();
         asked = Optional.empty();
     }
 

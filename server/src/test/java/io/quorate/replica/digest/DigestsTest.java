@@ -142,6 +142,10 @@ class DigestsTest {
         assertTrue(digests.mayComeFrom(leader));
         assertFalse(digests.mayComeFrom(new NodeId("n5")));
         assertEquals(List.of(LEADER, leader), askedForState);
+
+        NodeId sender = leader;
+        leader = new NodeId("n5");
+        assertTrue(digests.mayComeFrom(sender), "its transfer is under way");
     }
 
     private void scrub() {
