@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Bearings;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -16,7 +17,7 @@ final class Donors {
 
     private final NodeId self;
     private final Bearings bearings;
-    private final SortedSet<NodeId> substitutes = new TreeSet<>();
+    private final Set<NodeId> substitutes = new TreeSet<>();
     private Optional<NodeId> asked = Optional.empty();
 
     Donors(NodeId self, Bearings bearings) {

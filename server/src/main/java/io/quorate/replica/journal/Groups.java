@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The index of all groups, made from the batches on disk. New batches and replayed ones are handled
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 final class Groups {
 
     private final TreeMap<GroupId, GroupLog> logs = new TreeMap<>();
+    private final Set<GroupId> fitting = new TreeSet<>();
     private long oldestSegment;
     private long highestRound;
 
@@ -87,11 +90,19 @@ final class Groups {
     }
 
     /**
-     * Whether this is a new journal without a record of the group. In a used one, a group that has
+     * Whether this is a new journal without a record of any group. In a used one, a group that has
      * just begun may install a snapshot before its first record is durable.
      */
-    boolean isBlankFor(GroupLog log) {
-        return highestRound == 0 && brokenBehind.isEmpty() && !log.isRecorded();
+    boolean isBlank() {
+        return highestRound == 0
+                && brokenBehind.isEmpty()
+                && logs.values().stream().noneMatch(GroupLog::isRecorded);
+    }
+
+    /** A group's state fits this journal. Returns whether those of all groups do by now. */
+    boolean fits(GroupId group) {
+        fitting.add(group);
+        return fitting.containsAll(logs.keySet());
     }
 
     /**

@@ -116,16 +116,17 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * The data with which an engine restarts. This writes to a new journal, so that an empty one
-     * beside a state machine with entries can be recognized as lost. If batches were lost, the
-     * journal continues in a new segment from where the logs stood before them.
+     * The data with which an engine restarts. After the last group, this writes to a new journal,
+     * so that an empty one beside a state machine with entries can be recognized as lost. If
+     * batches were lost, the journal continues in a new segment from where the logs stood before
+     * them.
      *
      * @param base the last entry that the group's state machine has durably applied
      * @throws JournalDamaged if entries above the base may be missing
      */
     public Recovered recovered(GroupId group, LogId base) throws IOException, JournalDamaged {
         GroupLog log = groups.of(group);
-        boolean isBlank = groups.isBlankFor(log);
+        boolean isBlank = groups.isBlank();
         if (isBlank && base.index() > 0) throw JournalDamaged.lost(group, base);
         if (log.released() > base.index()) {
             throw JournalDamaged.beginsBehind(group, log.released(), base);
@@ -134,8 +135,8 @@ public final class Journal implements AutoCloseable {
         boolean follows = log.released() == base.index() || reader.holds(group, log, base);
         long share = Tail.BYTES_MAX / groups.all().size();
         Tail tail = Tail.read(reader, group, log, base.index() + 1, share);
-        var firstWord = new Durable.Promised(Promise.NONE);
-        if (isBlank) write(List.of(new Append(group, List.of(firstWord))));
+        var firstWord = new Append(GroupId.FIRST, List.of(new Durable.Promised(Promise.NONE)));
+        if (isBlank && groups.fits(group)) write(List.of(firstWord));
         return new Recovered(log.promise(), base, tail.entries(), follows)
                 .with(log.acceptances())
                 .behind(follows || log.learned().isPresent() ? tail.skipped() : Skipped.NOTHING)

@@ -38,6 +38,18 @@ class ManyGroupsTest {
         }
     }
 
+    /** A learner under Paxos applies the directory while its disk stalls. Seed 7086 showed it. */
+    @Test
+    void aNewGroupMayInstallASnapshotBeforeAnyPromiseOfItsNode() throws Exception {
+        try (Journal journal = open(Rosters.upTo(1))) {
+            journal.recovered(G1, LogId.NONE);
+        }
+        try (Journal journal = open(Rosters.upTo(2))) {
+            journal.recovered(G1, LogId.NONE);
+            assertFalse(journal.recovered(G2, new LogId(1, 5)).tailFollows());
+        }
+    }
+
     @Test
     void aNewGroupMayInstallASnapshotBeforeItsFirstRecord() throws Exception {
         try (Journal journal = open(Rosters.upTo(1))) {
