@@ -10,6 +10,7 @@ import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.UnfitChange;
 import io.quorate.core.engine.Refusal.UnfitChange.Problem;
+import io.quorate.core.engine.Succession;
 
 import java.util.Comparator;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class HandOver {
 
     private final Roles roles;
     private final Seat seat;
+    private final Succession succession;
     private Stage stage = Stage.NONE;
     private Optional<Peer> heir = Optional.empty();
     private boolean isHeirNamed;
@@ -44,6 +46,7 @@ final class HandOver {
     HandOver(Roles roles) {
         this.roles = roles;
         seat = roles.seat();
+        succession = new Succession(seat.self);
     }
 
     /** The node that this one hands over to, as long as it still leads. */
@@ -87,10 +90,7 @@ final class HandOver {
                 .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Peer::isHeard));
     }
 
-    /**
-     * The lasting voter that is up and has learned most. Among equals it is the next in the order
-     * of ids, so a leadership that nobody can use passes through all.
-     */
+    /** The lasting voter that is up and has learned most. */
     Optional<Peer> bestHeir(Leadership leadership) {
         Members members = roles.learner().members();
         return leadership.peers.all().stream()
@@ -99,8 +99,7 @@ final class HandOver {
                 .min(
                         Comparator.comparingLong(Peer::learned)
                                 .reversed()
-                                .thenComparing(peer -> peer.id.compareTo(seat.self) < 0)
-                                .thenComparing(peer -> peer.id));
+                                .thenComparing(peer -> peer.id, succession));
     }
 
     /**
@@ -118,6 +117,7 @@ final class HandOver {
         if (!isDrained && !seat.hasCome(drainUntilNanos)) return;
         if (!couldElect(leadership)) return;
         stage = Stage.TOLD;
+        if (!isHeirNamed) succession.chose(heir.get().id);
         leadership.bequeath(heir.get());
     }
 

@@ -7,6 +7,7 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.Refusal.UnfitChange;
 import io.quorate.core.engine.Refusal.UnfitChange.Problem;
+import io.quorate.core.engine.Succession;
 
 import java.util.Optional;
 
@@ -40,6 +41,7 @@ final class Transfer {
 
     private final RaftState state;
     private final Replication replication;
+    private final Succession succession;
 
     /** The hand-over while this node still leads. */
     private Optional<Handing> handing = Optional.empty();
@@ -52,6 +54,7 @@ final class Transfer {
     Transfer(RaftState state, Replication replication) {
         this.state = state;
         this.replication = replication;
+        this.succession = new Succession(state.self);
     }
 
     /** Begins a hand-over or refuses it. */
@@ -63,6 +66,7 @@ final class Transfer {
         } else if (to.get().equals(state.self)) {
             state.outbox.add(new Effect.Transferred(request, state.self));
         } else {
+            if (wanted.isEmpty()) succession.chose(to.get());
             long now = state.nowNanos();
             long timeout = state.config.electionTimeoutNanos();
             handing =
@@ -89,11 +93,7 @@ final class Transfer {
                 new UnfitChange(isLearner ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER, to));
     }
 
-    /**
-     * The voter that is up, remains a voter, and has the most of the log. If there are several, the
-     * next one in the order of ids, so that a leadership that no node can use passes through all of
-     * them.
-     */
+    /** The voter that is up, remains a voter, and has the most of the log. */
     private Optional<NodeId> mostUpToDate() {
         Optional<Progress> best = Optional.empty();
         for (Progress follower : replication.followers()) {
@@ -107,10 +107,9 @@ final class Transfer {
         return best.map(follower -> follower.peer);
     }
 
-    /** Whether a follower with a higher id is a better choice. */
-    private boolean isBetter(Progress later, Progress best) {
-        if (later.matchIndex() != best.matchIndex()) return later.matchIndex() > best.matchIndex();
-        return best.peer.compareTo(state.self) < 0 && later.peer.compareTo(state.self) > 0;
+    private boolean isBetter(Progress other, Progress best) {
+        if (other.matchIndex() != best.matchIndex()) return other.matchIndex() > best.matchIndex();
+        return succession.compare(other.peer, best.peer) < 0;
     }
 
     /** The target of the hand-over under way. Proposals have to wait for it to lead. */

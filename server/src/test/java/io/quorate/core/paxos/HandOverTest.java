@@ -42,6 +42,19 @@ class HandOverTest {
         assertEquals(n(3), house.leader().orElseThrow().id);
     }
 
+    /** In seed 11312, the first heir could reach nobody else. */
+    @Test
+    void aLeaderThatGetsTheLeadershipBackChoosesAnotherHeir() {
+        for (int heir = 2; heir <= 3; heir++) {
+            house.pass(100);
+            house.at(1).takes(new Input.TransferLeadership(1, Optional.empty()));
+            house.pass(100);
+            assertEquals(n(heir), house.leader().orElseThrow().id);
+            house.at(heir).takes(new Input.TransferLeadership(2, Optional.of(n(1))));
+            house.until(house.at(1)::leads);
+        }
+    }
+
     @Test
     void aLeaderDoesNotOutbidTheHeirThatItHasTold() {
         house.at(1).effects.clear();

@@ -227,6 +227,10 @@ final class Servers {
         return run(new Input.TransferLeadership(78, Optional.of(n(to))));
     }
 
+    List<String> transfersToAny() {
+        return run(new Input.TransferLeadership(78, Optional.empty()));
+    }
+
     List<String> resigns() {
         return run(new Input.Resign());
     }

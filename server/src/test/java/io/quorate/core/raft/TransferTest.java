@@ -29,6 +29,17 @@ class TransferTest {
         return n1;
     }
 
+    @Test
+    void equallyGoodHeirsTakeTurns() {
+        var n1 = leader();
+        assertTrue(n1.transfersToAny().contains(TOLD));
+        n1.ticks(200);
+        n1.receives(2, matched(2, 1));
+        n1.receives(3, matched(2, 1));
+        n1.ticks(101);
+        assertTrue(n1.transfersToAny().contains("send n3 TimeoutNow term=2"));
+    }
+
     /** Pitfall 19. */
     @Test
     void theHeirIsToldOnceItHoldsAllOfTheLog() {
