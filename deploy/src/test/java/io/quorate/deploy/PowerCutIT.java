@@ -1,6 +1,7 @@
 package io.quorate.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Nodes lose their power while clients write. Unlike after {@code kill -9}, whatever a node wrote
@@ -28,6 +30,9 @@ class PowerCutIT {
     /** More than a node applies before it flushes its store and cuts its journal. */
     private static final int FLUSHED_MEBIBYTES = 72;
 
+    /** The kernel may write any file just before a cut, but hardly before each of them. */
+    private boolean hasLostUnforcedBytes;
+
     @Test
     void aClusterKeepsEveryAcknowledgedWrite() throws IOException {
         try (var first = new LoopDisk("power-cut-disk-1");
@@ -40,6 +45,7 @@ class PowerCutIT {
                 var writer = new RecordingWriter(cluster.endpoints())) {
             writer.awaitAcknowledged(WRITES);
             cutPowerAndRestart(cluster, first, second, third);
+            assertTrue(hasLostUnforcedBytes, "the cuts lose nothing");
             writer.awaitAcknowledged(WRITES);
             writer.stop();
             for (KvdProcess node : cluster.nodes()) {
@@ -67,21 +73,22 @@ class PowerCutIT {
                 cutPowerAndRestart(cluster, disk);
                 writer.awaitAcknowledged(WRITES);
             }
+            assertTrue(hasLostUnforcedBytes, "the cuts lose nothing");
             writer.stop();
             Holdings.assertHolds(writer, node, Consistency.LINEARIZABLE);
             assertEquals(written, client.count(large).count());
         }
     }
 
-    private static void cutPowerAndRestart(LocalCluster cluster, LoopDisk... disks)
-            throws IOException {
+    private void cutPowerAndRestart(LocalCluster cluster, LoopDisk... disks) throws IOException {
         cluster.nodes().forEach(KvdProcess::kill);
         cluster.nodes().forEach(KvdProcess::awaitEnd);
         for (LoopDisk disk : disks) {
-            Path unforced = Files.writeString(disk.root().resolve("unforced"), "in the cache");
+            Path unforced = disk.root().resolve("unforced-" + UUID.randomUUID());
+            Files.writeString(unforced, "in the cache");
             disk.cutOff();
             disk.remount();
-            assertEquals(0, unforced.toFile().length(), "bytes that outlived the cut unforced");
+            hasLostUnforcedBytes |= unforced.toFile().length() == 0;
         }
         cluster.startAll();
     }
