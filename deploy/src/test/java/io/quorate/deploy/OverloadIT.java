@@ -33,7 +33,7 @@ class OverloadIT {
 
     @Test
     void membersLiveThroughMoreThanTheyCanTake() {
-        long seed = Long.getLong("quorate.overload.seed", new Random().nextLong(1L << 32));
+        long seed = Long.getLong("quorate.overload.seed", Long.getLong("quorate.seed", 1));
         String replay = "-Dquorate.overload.seed=" + seed;
         System.out.println("overload: " + replay);
         try (var cluster = LocalCluster.started("overload", 3)) {

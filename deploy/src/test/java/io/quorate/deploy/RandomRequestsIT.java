@@ -28,7 +28,7 @@ class RandomRequestsIT {
 
     @Test
     void nothingThatAClientCanSendEndsAMember() {
-        long seed = Long.getLong("quorate.requests.seed", new Random().nextLong(1L << 32));
+        long seed = Long.getLong("quorate.requests.seed", Long.getLong("quorate.seed", 1));
         String replay = "-Dquorate.requests.seed=" + seed;
         System.out.println("random requests: " + replay);
         try (var cluster = LocalCluster.started("random-requests", MEMBERS);

@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,9 +14,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A few planted bugs in every build, drawn from the server's committed sources, so that a build run
- * again plants the same. Taken from those that a test found, or few seeds, when all were planted
- * last.
+ * A few planted bugs in every build, drawn by {@code quorate.seed}. Taken from those that a test
+ * found, or few seeds, when all were planted last.
  */
 class MutantSampleTest {
 
@@ -33,7 +31,7 @@ class MutantSampleTest {
     @Test
     void someOfThePlantedBugsAreFound() throws Exception {
         List<Mutant> quick = quicklyFound();
-        Collections.shuffle(quick, new Random(sources()));
+        Collections.shuffle(quick, new Random(Long.getLong("quorate.seed", 1)));
         for (Mutant mutant : quick.subList(0, Math.min(SAMPLE, quick.size()))) {
             Verdict verdict = new Trial(mutant, directory, EFFORT).run();
             System.out.println("planted " + mutant.name() + ": " + verdict);
@@ -56,16 +54,5 @@ class MutantSampleTest {
         return verdict.test().isPresent()
                 || verdict.seeds() instanceof Verdict.Seeds.Needed(long seeds)
                         && seeds <= SEEDS_MAX_THEN;
-    }
-
-    /** A number that is the same for the same sources; 0 in a tree without history. */
-    private static long sources() throws IOException, InterruptedException {
-        Process git =
-                new ProcessBuilder("git", "rev-parse", "HEAD:server")
-                        .directory(Mutant.TREE.toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        String hash = new String(git.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        return git.waitFor() == 0 ? hash.hashCode() : 0;
     }
 }

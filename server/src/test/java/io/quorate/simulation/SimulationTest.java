@@ -10,17 +10,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The simulator in every build: seeds derived from the server's committed sources, so that a build
- * run again repeats them and each change of the server has others. A second process repeats some,
- * and must agree on every event. Both engines run in one class, so that one JVM compiles the
- * simulator, which takes more than a minute.
+ * The simulator in every build: the same seeds each time, unless {@code quorate.seed} names another
+ * first one. A second process repeats some, and must agree on every event. Both engines run in one
+ * class, so that one JVM compiles the simulator, which takes more than a minute.
  */
 final class SimulationTest {
 
@@ -33,15 +31,14 @@ final class SimulationTest {
     /** Not more than four, because each run needs its own part of the heap. */
     private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
-    /** The seeds of a tree without history. */
-    private static final long FALLBACK_SEED = 20_261_121;
+    private static final long FIRST_SEED = Long.getLong("quorate.seed", 1);
 
     @TempDir Path directory;
 
     @Test
     void everySeedKeepsEveryPromiseAndRunsRepeatInAnotherProcess() throws Exception {
         EngineKind engine = EngineKind.RAFT;
-        long first = firstSeed();
+        long first = FIRST_SEED;
         System.out.printf("simulation: seeds from %d%n", first);
         Path hashes = directory.resolve("hashes");
         Process other = inAnotherProcess(first, hashes);
@@ -64,10 +61,9 @@ final class SimulationTest {
         requireEnough(result.counts());
     }
 
-    /** Its seeds are always the same. */
     @Test
     void underPaxosEverySeedKeepsEveryPromise() {
-        Campaign.Result result = Campaign.run(EngineKind.PAXOS, 1, PAXOS_SEEDS, THREADS);
+        Campaign.Result result = Campaign.run(EngineKind.PAXOS, FIRST_SEED, PAXOS_SEEDS, THREADS);
         System.out.print(result.counts().report());
         assertEquals(
                 List.of(),
@@ -81,7 +77,8 @@ final class SimulationTest {
                         .toList(),
                 "situations of Paxos that were never met");
         assertEquals(
-                result.hashes().subList(0, 5), Campaign.run(EngineKind.PAXOS, 1, 5, 1).hashes());
+                result.hashes().subList(0, 5),
+                Campaign.run(EngineKind.PAXOS, FIRST_SEED, 5, 1).hashes());
     }
 
     /** Enough has happened for the seeds to mean something. */
@@ -119,19 +116,5 @@ final class SimulationTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();
-    }
-
-    /** The first seed that these sources have. */
-    private static long firstSeed() throws IOException, InterruptedException {
-        Process git =
-                new ProcessBuilder("git", "rev-parse", "HEAD:server")
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        var said = new String(git.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        if (git.waitFor() != 0) {
-            System.out.println("simulation: this is no git tree, so the seeds are always the same");
-            return FALLBACK_SEED;
-        }
-        return Long.parseLong(said.substring(0, 10), 16) * SEEDS;
     }
 }

@@ -53,7 +53,7 @@ final class KeptLeaseTest extends ClientCases {
                                 client.await(
                                         () ->
                                                 KeptLease.granted(
-                                                        client, TTL, new SplittableRandom())));
+                                                        client, TTL, new SplittableRandom(1))));
         assertEquals(Reason.LEASE_EXISTS, failed.reason());
     }
 

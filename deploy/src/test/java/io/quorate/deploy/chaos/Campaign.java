@@ -13,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 
 /**
  * Rounds one after the other, of consecutive seeds, each with a page of its own. A campaign with a
@@ -22,12 +21,9 @@ import java.util.SplittableRandom;
 final class Campaign {
 
     private static final int MEMBERS = Integer.getInteger("chaos.members", 3);
-    private static final Optional<Long> SEED = Optional.ofNullable(Long.getLong("chaos.seed"));
+    private static final long SEED = Long.getLong("chaos.seed", Long.getLong("quorate.seed", 1));
     private static final Optional<Path> RESULTS =
             Optional.ofNullable(System.getProperty("chaos.results")).map(Path::of);
-
-    /** Seeds are short, to be read out and typed. */
-    private static final int SEEDS = 1_000_000_000;
 
     private final String test;
     private final Target.Maker maker;
@@ -49,10 +45,7 @@ final class Campaign {
     /** Plays all rounds that are left, and says what all of them came to. */
     Tally play() {
         List<String> before = RESULTS.map(Campaign::linesOf).orElse(List.of());
-        long first =
-                before.isEmpty()
-                        ? SEED.orElseGet(() -> (long) new SplittableRandom().nextInt(SEEDS))
-                        : Long.parseLong(before.getFirst().split(" ", 2)[0]);
+        long first = before.isEmpty() ? SEED : Long.parseLong(before.getFirst().split(" ", 2)[0]);
         for (String line : before) tally = tally.plus(Tally.parse(line.split(" ", 2)[1]));
         for (int round = before.size(); round < rounds; round++) play(first + round);
         System.out.println(test + ", from seed " + first + ": " + tally);
