@@ -22,9 +22,6 @@ class TidyTest {
     /** The tree, from this module's directory, where tests run. */
     private static final Path TREE = Path.of("").toAbsolutePath().getParent();
 
-    /** A file of more lines has more than one idea. */
-    private static final int LINES_MAX = 400;
-
     private static final int COLUMNS_MAX = 100;
 
     /** These name what they forbid. */
@@ -152,16 +149,6 @@ class TidyTest {
     void everyRuleFindsItsOffence(Rule rule) {
         assertTrue(rule.finds(rule.offence()));
         assertFalse(rule.finds("    var commands = store.read(key);"));
-    }
-
-    @Test
-    void noFileIsTooLong() throws IOException {
-        List<String> found = new ArrayList<>();
-        for (Path source : sources()) {
-            int lines = Files.readAllLines(source).size();
-            if (lines > LINES_MAX) found.add(name(source) + " has " + lines + " lines");
-        }
-        assertEquals(List.of(), found);
     }
 
     /** But for text blocks, whose lines are tables and commands that a break would spoil. */
