@@ -27,8 +27,8 @@ public final class LocalCluster implements AutoCloseable {
     private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
     private static final int OUTCOME_UNKNOWN = 4;
 
-    /** The cluster version from which there are groups and quorum keyspaces. */
-    private static final int NEWEST_VERSION = 3;
+    /** The highest cluster version of this release. */
+    private static final int NEWEST_VERSION = 4;
 
     private final Path directory;
     private final List<KvdProcess> nodes = new ArrayList<>();

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 /**
  * Decides when a leader raises the {@link ClusterVersion}: as soon as every member, including
  * learners, is connected and has said that it supports a higher one. An absent member may return
- * with an older release, so the version stays as it is without it.
+ * with an older release, so the version stays as it is without it. Only group 1 decides so, because
+ * only its version keeps older releases out. The other groups follow it.
  */
 final class Raising {
 
@@ -47,7 +48,7 @@ final class Raising {
     }
 
     boolean isDue() {
-        if (isUnderWay || !bearings.leads()) return false;
+        if (isUnderWay || !bearings.leads() || !state.isOfFirstGroup()) return false;
         int version = state.clusterVersion();
         return version < ClusterVersion.NEWEST && version < understoodByAll();
     }

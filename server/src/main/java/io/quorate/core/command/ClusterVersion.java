@@ -10,6 +10,9 @@ package io.quorate.core.command;
  * releases come to the same state while a cluster is upgraded, and a member can go back to its old
  * release until the version is raised.
  *
+ * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is
+ * told it.
+ *
  * <p>{@code docs/storage.md} has the table of what each version brought.
  */
 public final class ClusterVersion {
@@ -23,8 +26,11 @@ public final class ClusterVersion {
     /** The version whose members answer the probes of the failure detector. */
     public static final int WITH_PROBES = 3;
 
+    /** The version that brought what operators need to repair groups and rings. */
+    public static final int WITH_REPAIRS = 4;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_GROUPS;
+    public static final int NEWEST = WITH_REPAIRS;
 
     private ClusterVersion() {}
 }

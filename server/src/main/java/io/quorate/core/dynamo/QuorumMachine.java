@@ -117,6 +117,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
     private void learn(Surroundings news) {
         switch (news) {
             case Surroundings.RingIs(Ring ring) -> adopt(ring);
+            case Surroundings.VersionIs version -> site.learn(version);
             case Surroundings.DownAre(List<NodeId> down) -> site.neighbours.downAre(down);
             case Surroundings.MembersAre(List<NodeId> members) -> {
                 site.neighbours.membersAre(members);

@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.Share;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Seal;
+import io.quorate.core.command.ClusterVersion;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -44,6 +45,7 @@ final class Site {
     private long lastId;
     private long heldBytes;
     private long wallMillis;
+    private int clusterVersion = ClusterVersion.WITH_GROUPS;
     private boolean hasRoom = true;
 
     Site(
@@ -121,6 +123,18 @@ final class Site {
 
     void learn(RingInput.TurnBegins turn) {
         wallMillis = Math.max(0, turn.wallMillis());
+    }
+
+    void learn(Surroundings.VersionIs version) {
+        clusterVersion = version.clusterVersion();
+    }
+
+    /**
+     * Whether this member may send and store what a {@link ClusterVersion} brought. It must read
+     * that in any case: peers learn of a version at other times, and a restart forgets it briefly.
+     */
+    boolean hasVersion(int version) {
+        return clusterVersion >= version;
     }
 
     long wallMillis() {

@@ -14,6 +14,9 @@ public sealed interface Surroundings {
     /** The cluster's voters. */
     record MembersAre(List<NodeId> members) implements Surroundings {}
 
+    /** The cluster version, once it is higher than the one that brought rings. */
+    record VersionIs(int clusterVersion) implements Surroundings {}
+
     /** The members that seem dead. They are asked last, get hints, and cause early refusals. */
     record DownAre(List<NodeId> down) implements Surroundings {}
 }

@@ -44,6 +44,7 @@ public final class Founding {
         long range = 1L + home.group().value() % RANGES;
         digest.put(batch, ID_BASE_KEY, Rows.index(range * IDS_A_GROUP));
         digest.put(batch, Rows.EPOCH_KEY, Rows.epoch(epoch));
+        // Members found a group at different times, so its log brings each later version.
         var version = new AgreedVersion(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));
         version.write(batch);

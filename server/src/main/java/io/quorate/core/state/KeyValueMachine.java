@@ -197,6 +197,11 @@ public final class KeyValueMachine {
         return version.version();
     }
 
+    /** Whether this is the state of group 1. */
+    public boolean isOfFirstGroup() {
+        return idBase == 0;
+    }
+
     /** The leases that have not ended, ascending. */
     public List<Long> leases() {
         return leases.all();

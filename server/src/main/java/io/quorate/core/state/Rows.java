@@ -54,10 +54,10 @@ import io.quorate.core.store.Varints;
 public final class Rows {
 
     /**
-     * The format of the layout since {@link ClusterVersion} 3. A store of a higher one was written
+     * The format of the layout since {@link ClusterVersion} 4. A store of a higher one was written
      * by a newer release.
      */
-    public static final int FORMAT = 5;
+    public static final int FORMAT = 6;
 
     /** The format until the cluster's version is raised: older releases open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;

@@ -8,6 +8,7 @@ import io.quorate.replica.Failure;
 import io.quorate.replica.Resident;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -207,6 +208,13 @@ public final class Residents implements Mailboxes {
     /** How many requests were refused because there were too many. */
     public long refused() {
         return refused;
+    }
+
+    /** Whether none of some nodes is connected with a release that lacks a cluster version. */
+    boolean allUnderstand(Collection<NodeId> nodes, int clusterVersion) {
+        return nodes.stream()
+                .map(met::get)
+                .allMatch(peer -> peer == null || peer.clusterVersion() >= clusterVersion);
     }
 
     /** This node, and the peers whose connections to it are open. */

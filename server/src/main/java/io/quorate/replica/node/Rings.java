@@ -3,6 +3,7 @@ package io.quorate.replica.node;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
@@ -30,20 +31,21 @@ public final class Rings {
         private final Outbox outbox;
         private long edition = -1;
         private List<NodeId> voters = List.of();
+        private int clusterVersion = ClusterVersion.WITH_GROUPS;
 
         Told(Outbox outbox) {
             this.outbox = outbox;
         }
     }
 
-    private final Mailboxes residents;
+    private final Residents residents;
     private final Supplier<Ward> first;
     private final Supplier<Directory> directory;
     private final Supplier<Zones> zones;
     private final Map<GroupId, Told> held = new TreeMap<>();
 
     Rings(
-            Mailboxes residents,
+            Residents residents,
             Supplier<Ward> first,
             Supplier<Directory> directory,
             Supplier<Zones> zones) {
@@ -74,6 +76,11 @@ public final class Rings {
     }
 
     private void tell(GroupId group, Told told, Ring ring, List<NodeId> voters) {
+        int version = first.get().state.clusterVersion();
+        if (told.clusterVersion < version && residents.allUnderstand(ring.holders(), version)) {
+            told.clusterVersion = version;
+            residents.post(group, new Arrival.AroundRing(new Surroundings.VersionIs(version)));
+        }
         if (told.edition != ring.edition()) {
             told.edition = ring.edition();
             // A removed member keeps its links until it has handed its rows over.

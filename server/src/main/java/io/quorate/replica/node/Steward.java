@@ -121,12 +121,21 @@ public final class Steward {
         for (Home home : first().state.directory().homes()) {
             Ward ward = wards.get(home.group());
             if (ward != null && ward.isAtHand()) ward.follow(cluster);
+            if (ward != null && ward.isAtHand()) raiseVersion(ward);
         }
         leaveIfStranded(nowNanos);
         var voters = new TreeSet<>(first().engine.bearings().members().nextVoters());
         voters.retainAll(residents.connected());
         spreading.look(wards.values(), voters);
         wards.values().forEach(Ward::lookEnds);
+    }
+
+    /** Group 1 does not wait for a node that it has removed, but this group may still have it. */
+    private void raiseVersion(Ward ward) {
+        int version = first().state.clusterVersion();
+        if (ward.state.clusterVersion() < version
+                && residents.allUnderstand(ward.engine.bearings().members().ids(), version))
+            ward.propose(new Command.RaiseVersion(version));
     }
 
     private void recordZones() {

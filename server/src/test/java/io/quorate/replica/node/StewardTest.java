@@ -206,6 +206,22 @@ final class StewardTest {
     }
 
     @Test
+    void aGroupTakesTheVersionOfGroupOneWhenNoOlderReleaseIsConnected() {
+        Group group = create("a");
+        residents.postAll(new Arrival.Met(N1, 1, ClusterVersion.NEWEST));
+        run(1);
+        assertEquals(ClusterVersion.WITH_GROUPS, group.state.clusterVersion());
+        residents.postAll(new Arrival.Met(N3, 1, ClusterVersion.WITH_GROUPS));
+        first.apply(CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST)));
+        run(1);
+        assertEquals(ClusterVersion.WITH_GROUPS, group.state.clusterVersion());
+        residents.postAll(new Arrival.PeerClosed(N3));
+        group.leader = Optional.of(N1);
+        run(1);
+        assertEquals(ClusterVersion.NEWEST, group.state.clusterVersion());
+    }
+
+    @Test
     void leadersSpreadAndThenAnOperatorsChoiceStays() {
         for (NodeId node : MEMBERS.ids()) residents.postAll(new Arrival.Met(node, 1, 1));
         create("a");

@@ -8,6 +8,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.dynamo.Letter;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.RingLimits;
@@ -36,6 +37,10 @@ final class RingCluster {
     final List<RingNode> nodes = new ArrayList<>();
     final List<NodeId> members = new ArrayList<>();
     Ring ring;
+
+    /** The cluster version that nodes are told when they start. */
+    int version = ClusterVersion.NEWEST;
+
     RingWatcher watcher = new RingWatcher() {};
     Supplier<RingMemory> memory = RingMemory::defaults;
     Loss loss = Loss.NONE;

@@ -64,8 +64,9 @@ final class RingNode {
         if (process.isPresent()) return;
         process = Optional.of(new RingProcess(cluster, this));
         post(new Arrival.AroundRing(new Surroundings.MembersAre(List.copyOf(cluster.members))));
+        post(new Arrival.AroundRing(new Surroundings.VersionIs(cluster.version)));
         post(new Arrival.JournalRoom(!isFull));
-        for (RingNode each : cluster.nodes) each.post(new Arrival.Met(id, 1, 3));
+        for (RingNode each : cluster.nodes) each.post(new Arrival.Met(id, 1, cluster.version));
     }
 
     void crash() {
