@@ -172,7 +172,7 @@ public final class Node implements AutoCloseable {
                         loop,
                         steward,
                         journal,
-                        posts,
+                        loop.residents().watched(posts),
                         figures,
                         peers,
                         servers,

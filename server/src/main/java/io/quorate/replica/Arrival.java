@@ -161,6 +161,12 @@ public sealed interface Arrival {
     /** Whether the journal has room for new entries. */
     record JournalRoom(boolean hasRoom) implements Arrival {}
 
+    /**
+     * Whether the disk hangs: records have waited for a second, and the journal has made nothing
+     * durable although it has room. They are still written if the disk wakes up.
+     */
+    record DiskStall(boolean isStalled) implements Arrival {}
+
     /** The state machine's state is durable through this entry. */
     record Flushed(LogId durableApplied) implements Arrival {}
 

@@ -242,6 +242,7 @@ public final class Replica implements Resident {
                 fitness.room(nowNanos, room.hasRoom());
                 compaction.room(room.hasRoom());
             }
+            case Arrival.DiskStall _ -> {}
             case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
             case Arrival.RingCall call -> call.refuse(new Failure.NoState());

@@ -2,8 +2,10 @@ package io.quorate.replica.node;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
+import io.quorate.replica.Durability;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Resident;
 
@@ -53,8 +55,10 @@ public final class Residents implements Mailboxes {
     private final Map<GroupId, Seat> seats = new LinkedHashMap<>();
     private final Queue<Seat> line = new ArrayDeque<>();
     private final NavigableMap<NodeId, Arrival.Met> met = new TreeMap<>();
+    private final DiskWatchdog watchdog = new DiskWatchdog();
     private Optional<Arrival.Liveness> liveness = Optional.empty();
     private boolean hasRoom = true;
+    private volatile boolean isDiskStalled;
     private Optional<Failure> obstacle = Optional.empty();
     private int turnsLeft;
     private int requests;
@@ -71,10 +75,40 @@ public final class Residents implements Mailboxes {
         this.turnTook = turnTook;
     }
 
+    /**
+     * The journal as the residents should use it. If it leaves their records waiting, they all get
+     * {@link Arrival.DiskStall}.
+     */
+    public Durability watched(Durability journal) {
+        return new Durability() {
+            @Override
+            public void persist(GroupId group, Effect.Persist persist) {
+                watchdog.submitted(group, persist.ticket());
+                journal.persist(group, persist);
+            }
+
+            @Override
+            public void fetch(GroupId group, Effect.FetchEntries fetch) {
+                journal.fetch(group, fetch);
+            }
+
+            @Override
+            public void release(GroupId group, long index) {
+                journal.release(group, index);
+            }
+        };
+    }
+
+    /** Whether the disk hangs. Any thread may ask. */
+    public boolean isDiskStalled() {
+        return isDiskStalled;
+    }
+
     /** Takes a resident, and tells it what the others know of the peers and the disk. */
     public void moveIn(GroupId group, Resident resident) {
         var seat = new Seat(resident);
         InvariantViolation.require(seats.put(group, seat) == null, "%s moves in twice", group);
+        if (isDiskStalled) seat.mailbox.add(new Arrival.DiskStall(true));
         seat.mailbox.addAll(met.values());
         liveness.ifPresent(seat.mailbox::add);
         if (!hasRoom) seat.mailbox.add(new Arrival.JournalRoom(false));
@@ -88,11 +122,13 @@ public final class Residents implements Mailboxes {
         requests -= seat.requests;
         seat.mailbox.add(new Arrival.Stop());
         seat.resident.turn(clock.getAsLong(), seat.mailbox);
+        watchdog.remove(group);
     }
 
     @Override
     public void post(GroupId group, Arrival arrival) {
         Seat seat = seats.get(group);
+        if (arrival instanceof Arrival.Persisted(long ticket)) watchdog.persisted(group, ticket);
         if (!(arrival instanceof Arrival.Request request)) {
             if (seat != null) deliver(seat, arrival);
         } else if (seat == null || obstacle.isPresent()) {
@@ -149,7 +185,16 @@ public final class Residents implements Mailboxes {
             now = ended;
         }
         turnsLeft = 0;
+        checkDisk(now);
         return arrivals;
+    }
+
+    private void checkDisk(long now) {
+        if (hasRoom) watchdog.check(now);
+        else watchdog.full();
+        if (watchdog.isStalled() == isDiskStalled) return;
+        isDiskStalled = watchdog.isStalled();
+        postAll(new Arrival.DiskStall(isDiskStalled));
     }
 
     /** Whether a pass is under way, and other residents wait for their turn in it. */
@@ -176,7 +221,7 @@ public final class Residents implements Mailboxes {
     /** When the next pass is needed, unless something arrives before. It may lie in the past. */
     public long wakeNanos() {
         if (!line.isEmpty()) return Long.MIN_VALUE;
-        long first = Long.MAX_VALUE;
+        long first = watchdog.wakeNanos();
         for (Seat seat : seats.values()) first = Math.min(first, wakeNanos(seat));
         return first;
     }

@@ -144,6 +144,7 @@ public final class QuorumResident implements Resident {
                 if (!hasRoom) flushing.wantAll();
                 tell(new RingInput.Room(hasRoom));
             }
+            case Arrival.DiskStall _ -> {}
             case Arrival.JournalBacklog of -> flushing.catchUp(of.backlog());
             case Arrival.Flushed(LogId durable) -> flushing.flushed(nowNanos, durable);
             case Arrival.Stop _ -> stop();
