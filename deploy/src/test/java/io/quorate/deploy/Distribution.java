@@ -20,7 +20,7 @@ public final class Distribution {
     }
 
     /** The project that the distribution was built from. */
-    static Path project() {
+    public static Path project() {
         return HOME.resolve("../../..").normalize();
     }
 
@@ -53,7 +53,7 @@ public final class Distribution {
     }
 
     /** Deletes a directory and all in it, if it is there. */
-    static void deleteTree(Path root) {
+    public static void deleteTree(Path root) {
         if (Files.notExists(root)) return;
         try (var paths = Files.walk(root)) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) Files.delete(path);

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param err all of its standard error
  * @param took how long it ran
  */
-record Finished(int exitCode, byte[] out, String err, Duration took) {
+public record Finished(int exitCode, byte[] out, String err, Duration took) {
 
     /** Runs a program with these arguments and no standard input, for two minutes at most. */
     static Finished run(String program, String... arguments) {
@@ -29,13 +29,13 @@ record Finished(int exitCode, byte[] out, String err, Duration took) {
     }
 
     /** Itself; it must have ended with this exit code. */
-    Finished expect(int code) {
+    public Finished expect(int code) {
         assertEquals(code, exitCode, this::toString);
         return this;
     }
 
     /** Its standard output as text. */
-    String text() {
+    public String text() {
         return new String(out, UTF_8);
     }
 

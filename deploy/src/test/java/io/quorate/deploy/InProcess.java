@@ -17,12 +17,12 @@ import java.util.Map;
  * Runs {@code kvctl} in the test's process, which saves the start of a JVM. It is as patient as
  * {@link PatientClient}, unless the arguments name a timeout.
  */
-final class InProcess {
+public final class InProcess {
 
     private InProcess() {}
 
     /** Runs it against these endpoints, with commas between, and without standard input. */
-    static Finished kvctl(String endpoints, String... arguments) {
+    public static Finished kvctl(String endpoints, String... arguments) {
         return kvctl(Map.of("KVCTL_ENDPOINTS", endpoints), "", new StringWriter(), arguments);
     }
 

@@ -43,7 +43,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** A node that keeps its log under a directory and all else at its place. Nothing runs yet. */
-    KvdProcess(String id, Path directory, Place place, String... moreFlags) {
+    public KvdProcess(String id, Path directory, Place place, String... moreFlags) {
         this.id = id;
         this.moreFlags = List.of(moreFlags);
         this.dataDir = place.dataDir().orElse(directory.resolve(id));
@@ -77,7 +77,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Where its peers reach it: host:port. */
-    String peerAddress() {
+    public String peerAddress() {
         return address(place.peerPort());
     }
 
@@ -92,7 +92,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Its part of {@code --initial-cluster}. */
-    String member() {
+    public String member() {
         return id + "=" + peerAddress();
     }
 
@@ -136,7 +136,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** From its next start on it runs another distribution's {@code kvd}. */
-    void install(Path distribution) {
+    public void install(Path distribution) {
         this.distribution = distribution;
     }
 
@@ -156,7 +156,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Starts the process with exactly these flags, and the patience of all nodes here. */
-    void startAs(List<String> flags) {
+    public void startAs(List<String> flags) {
         List<String> all = new ArrayList<>(flags);
         all.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
         startWith(all);
@@ -182,7 +182,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** The process that runs, or ran last. */
-    long pid() {
+    public long pid() {
         return process.orElseThrow().pid();
     }
 
@@ -191,7 +191,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Waits until it answers linearizable reads. It catches up under the full load. */
-    void awaitReady() {
+    public void awaitReady() {
         awaitLive();
         await(START_DEADLINE, "is ready", this::isReady);
     }
@@ -223,7 +223,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Its whole log file, of all its starts. */
-    String log() {
+    public String log() {
         try {
             return Files.exists(log) ? Files.readString(log) : "";
         } catch (IOException unreadable) {

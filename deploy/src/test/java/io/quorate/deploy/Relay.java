@@ -2,6 +2,7 @@ package io.quorate.deploy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,11 +15,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * A TCP proxy on loopback. It can hold bytes back, or forget idle connections as a NAT gateway
- * does: it then drops their bytes, and tells neither end. Thread-safe.
+ * does: it then drops their bytes, and tells neither end. It can also balance over several targets.
+ * Thread-safe.
  */
 public final class Relay implements AutoCloseable {
 
@@ -28,7 +31,7 @@ public final class Relay implements AutoCloseable {
     /** Enough for the headers of a call and its first message. */
     private static final int OPENING_BYTES = 2 << 10;
 
-    private final URI target;
+    private final Function<Socket, List<String>> targets;
     private final long memoryNanos;
     private final ServerSocket listener;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
@@ -38,8 +41,8 @@ public final class Relay implements AutoCloseable {
     /** A virtual thread that is interrupted closes the socket that it waits for. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    private Relay(String target, long memoryNanos) {
-        this.target = URI.create("tcp://" + target);
+    private Relay(Function<Socket, List<String>> targets, long memoryNanos) {
+        this.targets = targets;
         this.memoryNanos = memoryNanos;
         try {
             listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
@@ -51,12 +54,20 @@ public final class Relay implements AutoCloseable {
 
     /** A relay to host:port that forgets no connection. */
     static Relay to(String target) {
-        return new Relay(target, Long.MAX_VALUE);
+        return routing(_ -> List.of(target));
+    }
+
+    /**
+     * A relay that asks for the targets of each new connection, and takes the first that listens.
+     * If none does, it ends the connection.
+     */
+    public static Relay routing(Function<Socket, List<String>> targets) {
+        return new Relay(targets, Long.MAX_VALUE);
     }
 
     /** A relay to host:port that forgets a connection after so long without a byte. */
     public static Relay forgetting(String target, Duration memory) {
-        return new Relay(target, memory.toNanos());
+        return new Relay(_ -> List.of(target), memory.toNanos());
     }
 
     /** Where it listens: host:port. */
@@ -130,12 +141,24 @@ public final class Relay implements AutoCloseable {
 
         void serve() {
             try (caller;
-                    var callee = new Socket(target.getHost(), target.getPort())) {
+                    var callee = connect()) {
                 threads.execute(() -> carry(callee, caller));
                 carry(caller, callee);
             } catch (IOException nobodyListens) {
                 // The caller sees its connection end.
             }
+        }
+
+        private Socket connect() throws IOException {
+            for (String address : targets.apply(caller)) {
+                var target = URI.create("tcp://" + address);
+                try {
+                    return new Socket(target.getHost(), target.getPort());
+                } catch (ConnectException refused) {
+                    // The next one may listen.
+                }
+            }
+            throw new ConnectException("no target listens");
         }
 
         private void carry(Socket from, Socket to) {

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /** Waiting: for a claim, with a deadline, or for a fault to have lasted. */
-final class Patience {
+public final class Patience {
 
     /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -35,7 +35,7 @@ final class Patience {
     }
 
     /** Whether a claim comes true in some time. */
-    static boolean within(Duration time, BooleanSupplier isTrue) {
+    public static boolean within(Duration time, BooleanSupplier isTrue) {
         long end = System.nanoTime() + time.toNanos();
         while (!isTrue.getAsBoolean()) {
             if (System.nanoTime() - end > 0) return false;
@@ -70,7 +70,7 @@ final class Patience {
     }
 
     /** Lets some time pass. */
-    static void pass(Duration time) {
+    public static void pass(Duration time) {
         try {
             if (NEVER.await(time.toNanos(), TimeUnit.NANOSECONDS)) throw new AssertionError();
         } catch (InterruptedException stopped) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * A disk of one member's own that can be full: a file system in a file, mounted by root, since no
  * other one can be filled without harm to whoever shares it.
  */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
 
     /** The journal's segments and a store of a round take a fifth of it. */
     private static final String SIZE = "768M";
@@ -54,13 +54,13 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** The disk of one member of a round's cluster, where there can be such. */
-    static Optional<SmallDisk> ofMember(String round, int number) {
+    public static Optional<SmallDisk> ofMember(String round, int number) {
         if (!isPossible()) return Optional.empty();
         return Optional.of(new SmallDisk(Distribution.freshDirectory(round + "-disk-" + number)));
     }
 
     /** Whether there can be such disks on this machine. */
-    static boolean isPossible() {
+    public static boolean isPossible() {
         return POSSIBLE;
     }
 
@@ -73,12 +73,12 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    Path directory() {
+    public Path directory() {
         return mounted;
     }
 
     /** Leaves no room: claims most of it, which is quick, and writes until the rest is gone. */
-    void fill() {
+    public void fill() {
         long most = mounted.toFile().getUsableSpace() - WRITTEN_BYTES;
         Machine.can(List.of("fallocate", "--length", Long.toString(most), filler.toString()));
         Machine.can(
@@ -92,7 +92,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Makes room again. */
-    void clear() {
+    public void clear() {
         Machine.run("rm", "--force", filler.toString());
     }
 
