@@ -1,32 +1,26 @@
 package io.quorate.cli;
 
+import io.quorate.wire.DurationText;
+
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 
-/** Reads times as people write them: {@code 500ms}, {@code 5s}, {@code 1.5s}, {@code 2m}. */
+/** Reads the options that are a {@link DurationText}. */
 final class Durations implements ITypeConverter<Duration> {
 
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h)");
+    /** Timers count nanoseconds in a long. */
+    private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
 
     @Override
     public Duration convert(String text) {
-        Matcher matcher = FORM.matcher(text);
-        if (!matcher.matches()) {
+        Optional<Duration> time = DurationText.parse(text);
+        if (time.isEmpty()) {
             throw new TypeConversionException(
-                    "'" + text + "' is not a time; write it like 500ms, 5s or 2m");
+                    "'" + text + "' is not a time; write it like 500ms, 5s, 1h30m or 7d");
         }
-        long unitMillis =
-                switch (matcher.group(2)) {
-                    case "ms" -> 1;
-                    case "s" -> 1_000;
-                    case "m" -> 60_000;
-                    default -> 3_600_000;
-                };
-        return Duration.ofNanos(
-                Math.round(Double.parseDouble(matcher.group(1)) * unitMillis * 1_000_000));
+        return time.get().compareTo(LONGEST) > 0 ? LONGEST : time.get();
     }
 }

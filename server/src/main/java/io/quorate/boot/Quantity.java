@@ -1,35 +1,29 @@
 package io.quorate.boot;
 
+import io.quorate.wire.DurationText;
+
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads durations and sizes: a whole number and its unit, and nothing else. */
+/** Reads and writes durations and sizes. */
 final class Quantity {
 
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("([0-9]{1,12})([A-Za-z]+)");
 
     private Quantity() {}
 
-    /** A duration such as {@code 300ms}, in us, ms, s, m or h. */
+    /** A duration such as {@code 300ms} or {@code 1h30m}. */
     static Duration duration(String text) throws BadValue {
-        String shape = "a whole number and a unit of us, ms, s, m or h, as in 300ms";
-        Matcher parts = parts(text, shape);
-        long number = Long.parseLong(parts.group(1));
-        return switch (parts.group(2)) {
-            case "us" -> Duration.ofNanos(Math.multiplyExact(number, 1_000L));
-            case "ms" -> Duration.ofMillis(number);
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            default -> throw notAQuantity(text, shape);
-        };
+        String shape = "a number and a unit of us, ms, s, m, h or d, as in 300ms or 1h30m";
+        return DurationText.parse(text).orElseThrow(() -> notAQuantity(text, shape));
     }
 
     /** A size such as {@code 64MiB}, in B, KiB, MiB or GiB; in bytes. */
     static long bytes(String text) throws BadValue {
         String shape = "a whole number and a unit of B, KiB, MiB or GiB, as in 64MiB";
-        Matcher parts = parts(text, shape);
+        Matcher parts = NUMBER_AND_UNIT.matcher(text);
+        if (!parts.matches()) throw notAQuantity(text, shape);
         long number = Long.parseLong(parts.group(1));
         int shift =
                 switch (parts.group(2)) {
@@ -59,12 +53,6 @@ final class Quantity {
         if (bytes % (1L << 30) == 0) return (bytes >> 30) + "GiB";
         if (bytes % (1L << 20) == 0) return (bytes >> 20) + "MiB";
         return bytes % (1L << 10) == 0 ? (bytes >> 10) + "KiB" : bytes + "B";
-    }
-
-    private static Matcher parts(String text, String shape) throws BadValue {
-        Matcher parts = NUMBER_AND_UNIT.matcher(text);
-        if (!parts.matches()) throw notAQuantity(text, shape);
-        return parts;
     }
 
     private static BadValue notAQuantity(String text, String shape) {

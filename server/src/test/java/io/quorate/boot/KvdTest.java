@@ -287,16 +287,16 @@ class KvdTest {
         --moved-to n1=h:1,n2=h:1           | gives n1 and n2 the same address, h:1
         --engine Paxos                     | --engine: 'Paxos' is not an engine; use raft or paxos
         --engine zab                       | --engine: 'zab' is not an engine; use raft or paxos
-        --heartbeat 50                     | --heartbeat: '50' is not a whole number and a unit
-        --heartbeat -50ms                  | --heartbeat: '-50ms' is not a whole number and a unit
-        --heartbeat NaN                    | --heartbeat: 'NaN' is not a whole number and a unit
-        --heartbeat 1.5s                   | --heartbeat: '1.5s' is not a whole number and a unit
-        --heartbeat 1d                     | --heartbeat: '1d' is not a whole number and a unit
-        --history-keep 1d                  | --history-keep: '1d' is not a whole number and a unit
+        --heartbeat 50                     | --heartbeat: '50' is not a number and a unit
+        --heartbeat -50ms                  | --heartbeat: '-50ms' is not a number and a unit
+        --heartbeat NaN                    | --heartbeat: 'NaN' is not a number and a unit
+        --heartbeat 1,5s                   | --heartbeat: '1,5s' is not a number and a unit
+        --heartbeat 1w                     | --heartbeat: '1w' is not a number and a unit
+        --history-keep 1w                  | --history-keep: '1w' is not a number and a unit
         --history-keep 999ms               | --history-keep: '999ms' is not from 1s to 876000h
         --history-keep 876001h             | --history-keep: '876001h' is not from 1s to 876000h
-        --history-keep -5                  | --history-keep: '-5' is not a whole number and a unit
-        --history-keep 00                  | --history-keep: '00' is not a whole number and a unit
+        --history-keep -5                  | --history-keep: '-5' is not a number and a unit
+        --history-keep 00                  | --history-keep: '00' is not a number and a unit
         --heartbeat 0ms                    | --heartbeat: '0ms' is too short: 5ms is the least
         --heartbeat 150ms                  | --election-timeout: 300ms is not more than twice the heartbeat of 150ms
         --election-timeout 0s              | --election-timeout: 0s is not more than twice the heartbeat of 50ms
