@@ -27,7 +27,7 @@ import java.util.Set;
 
 @Command(
         name = "import",
-        description = "Stores the keys of an export, of etcd, or of a dump of Consul or Redis.",
+        description = "Stores the keys of an export, of etcd, Consul or Redis, or of a table.",
         footer = {
             "",
             "kvctl checks a whole dump before it stores the first key. It replaces keys that exist",
@@ -39,6 +39,7 @@ import java.util.Set;
             "Examples:",
             "  kvctl import --dry-run all.jsonl",
             "  kvctl import --keyspace orders --checkpoint orders.state orders.jsonl.gz",
+            "  kvctl import settings.csv",
             "  kvctl import --from-etcd 10.0.0.9:2379",
             "  etcdctl get --prefix '' -w json | kvctl import",
             "  consul kv export | kvctl import",
@@ -96,7 +97,9 @@ final class ImportCommand extends MoveCommand {
                 var _ = Progress.show(streams, "import", work::progress)) {
             long cluster = target.header().clusterId();
             warnings =
-                    isDry ? work.rehearse(source) : work.run(source, client, cluster, checkpoint);
+                    isDry
+                            ? work.rehearse(source, client)
+                            : work.run(source, client, cluster, checkpoint);
         } catch (KvException | Stopped | IOException failure) {
             return stopped(streams, failure, isDry ? 0 : work.tally().count(Fate.STORED));
         }

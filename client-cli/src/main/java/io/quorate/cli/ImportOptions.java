@@ -23,7 +23,8 @@ final class ImportOptions {
             arity = "0..1",
             paramLabel = "FILE",
             description =
-                    "The dump: JSON in UTF-8 or UTF-16, also in gzip. Default: standard input")
+                    "The dump: JSON, or CSV or TSV with the columns key and value. In UTF-8 or"
+                            + " UTF-16, also in gzip. Default: standard input")
     private Optional<Path> file;
 
     @Option(
@@ -32,7 +33,7 @@ final class ImportOptions {
             defaultValue = "auto",
             description =
                     "Who wrote the dump: ${COMPLETION-CANDIDATES}. The default, auto, recognizes"
-                            + " all but Redis.")
+                            + " all but Redis, and tables without a header.")
     private Format format;
 
     @Option(

@@ -8,7 +8,10 @@ import io.quorate.client.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -49,7 +52,7 @@ final class PairFile {
             String line = lines.next();
             if (line.isEmpty()) continue;
             int tab = line.indexOf('\t');
-            if (tab < 0) throw wrong(number, "a tab must stand between the key and the value");
+            if (tab < 0) throw wrong(number, whyNoPair(line));
             Bytes key = unescaped(number, line.substring(0, tab));
             Bytes value = unescaped(number, line.substring(tab + 1));
             if (key.isEmpty() || key.size() > Limits.KEY_BYTES_MAX) {
@@ -60,6 +63,28 @@ final class PairFile {
             }
             pairs.accept(key, value);
         }
+    }
+
+    /** What is stored although it may not be meant: the first line of each kind. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        var unseen = EnumSet.allOf(PairWarning.class);
+        Iterator<String> lines = text.lines().iterator();
+        for (int number = 1; lines.hasNext(); number++) {
+            String line = lines.next();
+            for (PairWarning warning : PairWarning.values()) {
+                if (warning.appliesTo(line) && unseen.remove(warning)) {
+                    warnings.add("line " + number + ": " + warning.words());
+                }
+            }
+        }
+        return warnings;
+    }
+
+    private static String whyNoPair(String line) {
+        if (line.isBlank()) return "it has only spaces; remove them";
+        String hint = line.contains(",") || line.contains(";") ? " ('kvctl import' reads CSV)" : "";
+        return "a tab must stand between the key and the value" + hint;
     }
 
     private static Bytes unescaped(int line, String field) {

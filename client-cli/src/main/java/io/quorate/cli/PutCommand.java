@@ -206,6 +206,11 @@ final class PutCommand extends WriteCommand {
     }
 
     private int putAll(Kv store, PairFile pairs, Streams streams) throws IOException {
+        for (String warning : pairs.warnings()) {
+            String json = new Json().object().field("warning", warning).end().toString();
+            String text = "kvctl put: " + warning + ". For a spreadsheet, use 'kvctl import'.";
+            streams.err().println(wantsJson() ? json : text);
+        }
         var writes = new Writes(store);
         Optional<Header> last;
         try (var _ = Progress.show(streams, "put", writes::count)) {

@@ -211,6 +211,24 @@ class MovingDataIT {
     }
 
     @Test
+    void aDryRunStopsWhereTheImportWould() {
+        kvctl(0, "import", lines(3, "v"));
+        store.keyspaces().alter(keyspace, KeyspaceLimits.NONE.withKeysMax(4).withBytesMax(20));
+        kvctl(0, "import --dry-run", lines(4, "v") + lines(4, "w"));
+        for (String dump : List.of(lines(5, "v"), lines(3, "long value"))) {
+            assertHas("stop at the keyspace's limit", kvctl(1, "import --dry-run", dump).err());
+            assertHas("the keyspace is full", kvctl(1, "import", dump).err());
+        }
+        kvctl(0, "import", lines(4, "v") + lines(4, "w"));
+    }
+
+    @Test
+    void aDryRunCountsLeases() {
+        String dump = lines(100_001, "v").replace("}", ",\"ttl_ms\":3600000}");
+        assertHas("100000 leases", kvctl(1, "import --dry-run", dump).err());
+    }
+
+    @Test
     void aPrefixChoosesAmongTheKeysOfADump() {
         kvctl(0, "import --prefix k1", lines(11, "v"));
         assertEquals(Set.of(utf8("k1"), utf8("k10")), held().keySet());

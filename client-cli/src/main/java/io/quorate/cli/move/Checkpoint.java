@@ -28,7 +28,7 @@ record Checkpoint(Path file, String task) {
     OptionalLong restore(Tally tally, Kv target) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw unfit("is not a regular file");
-        try (JsonParser json = JsonInput.of(Files.newInputStream(file), Format.QUORATE)) {
+        try (JsonParser json = JsonInput.of(Files.newBufferedReader(file))) {
             if (json.nextToken() == null) return OptionalLong.empty();
             Fields saved = Fields.read(json);
             if (!saved.text("import").equals(task)) {

@@ -19,6 +19,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -26,6 +27,10 @@ import java.util.zip.ZipException;
 
 /** A dump in a file. An import reads it twice, so that a damaged one changes nothing. */
 public final class DumpFile implements Source {
+
+    private static final String NO_HEADER =
+            ", line 1: this is neither JSON nor a header that names the columns key and value; for"
+                    + " two columns without a header, give --format csv or --format tsv";
 
     private final String name;
     private final FileChannel file;
@@ -102,24 +107,46 @@ public final class DumpFile implements Source {
                     @Override
                     public void close() {}
                 };
-        try (JsonParser json = JsonInput.of(in, format)) {
-            return parse(json, sink);
+        try {
+            return parse(new DumpText(in), sink);
         } catch (ZipException | EOFException damaged) {
             throw notSound(" is a gzip file that is damaged or cut off");
         }
+    }
+
+    private List<String> parse(DumpText text, Entry.Sink sink) throws IOException {
+        Optional<String> other = text.otherFormat();
+        if (other.isPresent()) throw notSound(" is " + other.get());
+        String head = text.head();
+        if (!isTable(head)) {
+            try (JsonParser json = JsonInput.of(text.reader(format))) {
+                return parse(json, sink);
+            }
+        }
+        CsvLayout layout = CsvLayout.of(head, format).orElseThrow(() -> notSound(NO_HEADER));
+        try {
+            return new CsvDump(name, layout, sink).read(text.reader(format));
+        } catch (CharacterCodingException notText) {
+            throw notSound(" is not UTF-8; save it as \"CSV UTF-8\"");
+        }
+    }
+
+    private boolean isTable(String head) {
+        if (head.isBlank()) return false;
+        return switch (format) {
+            case AUTO -> "{[".indexOf(head.stripLeading().charAt(0)) < 0;
+            case CSV, TSV -> true;
+            case QUORATE, ETCD, CONSUL, REDIS -> false;
+        };
     }
 
     private List<String> parse(JsonParser json, Entry.Sink sink) throws IOException {
         try {
             // A program that fails leaves nothing in its pipe. An empty store has a dump.
             if (json.nextToken() == null) throw notSound(" is empty");
-            return switch (format) {
-                case AUTO, QUORATE, ETCD, CONSUL -> new ObjectDump(json, format, sink).read();
-                case REDIS -> {
-                    new RedisDump(json, sink).read();
-                    yield List.of();
-                }
-            };
+            if (format != Format.REDIS) return new ObjectDump(json, format, sink).read();
+            new RedisDump(json, sink).read();
+            return List.of();
         } catch (JsonProcessingException wrong) {
             throw notSound(line(json) + ": " + words(wrong));
         } catch (CharacterCodingException notText) {

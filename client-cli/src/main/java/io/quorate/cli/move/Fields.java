@@ -8,10 +8,12 @@ import io.quorate.client.Bytes;
 
 import java.io.IOException;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The fields of one JSON object. One that is null is absent; a list or an object has no text. */
 final class Fields {
@@ -26,6 +28,7 @@ final class Fields {
 
     private final JsonParser json;
     private final Map<String, Optional<String>> texts = new LinkedHashMap<>();
+    private final Set<String> nulls = new HashSet<>();
     private long chars;
 
     Fields(JsonParser json) {
@@ -44,8 +47,11 @@ final class Fields {
 
     /** Reads the field at whose value the parser stands. */
     void readField() throws IOException {
-        if (json.hasToken(JsonToken.VALUE_NULL)) return;
         String name = json.currentName();
+        if (json.hasToken(JsonToken.VALUE_NULL)) {
+            if (nulls.size() < FIELDS_MAX) nulls.add(shortened(name));
+            return;
+        }
         Optional<String> text = JsonInput.scalar(json);
         chars += name.length() + text.orElse("").length();
         if (texts.size() == FIELDS_MAX || chars > 2L * JsonInput.STRING_CHARS_MAX) {
@@ -56,6 +62,11 @@ final class Fields {
 
     boolean has(String name) {
         return texts.containsKey(name);
+    }
+
+    /** Whether the object has the field, also as null. That still tells who wrote the object. */
+    boolean mentions(String name) {
+        return has(name) || nulls.contains(name);
     }
 
     /** Refuses other fields: one such as "ttl" or "encoding" would change what the key means. */
@@ -70,7 +81,12 @@ final class Fields {
     String text(String name) throws JsonParseException {
         if (!has(name)) throw wrong(shown(name) + " is missing");
         return texts.get(name)
-                .orElseThrow(() -> wrong(shown(name) + " is not a string or a number"));
+                .orElseThrow(
+                        () ->
+                                wrong(
+                                        shown(name)
+                                                + " is not a string or a number;"
+                                                + " jq's tojson makes it one"));
     }
 
     /** A whole number that is not negative. */
@@ -114,6 +130,12 @@ final class Fields {
     }
 
     private static String shown(String name) {
-        return "the field '" + name.substring(0, Math.min(name.length(), NAME_CHARS_SHOWN)) + "'";
+        return "the field '" + shortened(name) + "'";
+    }
+
+    /** A name as a message can show it. */
+    static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), NAME_CHARS_SHOWN))
+                .replaceAll("\\p{Cc}", "?");
     }
 }

@@ -4,13 +4,15 @@ import java.util.Locale;
 
 /** The program that wrote a dump. */
 public enum Format {
-    /** One of the next three: the fields of each object tell which. */
+    /** A table with a header, or one of the next three: the fields of each object tell which. */
     AUTO,
     QUORATE,
     ETCD,
     CONSUL,
     /** Never guessed: any object looks like a hash of Redis. */
-    REDIS;
+    REDIS,
+    CSV,
+    TSV;
 
     @Override
     public String toString() {

@@ -1,7 +1,10 @@
 package io.quorate.cli.move;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.Keys;
+import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
+import io.quorate.client.Txn;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,6 +33,7 @@ public final class Import {
     private final AtomicLong progress = new AtomicLong();
     private Optional<Checkpoint> checkpoint = Optional.empty();
     private long revision;
+    private long expiringKeys;
     private long savedAtNanos;
 
     /**
@@ -57,10 +61,25 @@ public final class Import {
         return progress.get();
     }
 
-    /** Judges every key and stores none. Returns warnings. */
-    public List<String> rehearse(Source source) throws IOException {
+    /** Judges every key and stores none. It stops as the real run would. Returns warnings. */
+    public List<String> rehearse(Source source, KvClient client) throws IOException {
+        Keyspace keyspace = admission.keyspace();
         revision = source.check(isInterrupted).revision();
-        return read(source, entry -> settle(entry, admission.of(entry)));
+        // A quorum keyspace refuses any transaction, also this one, which changes nothing.
+        if (keyspace.ring().isPresent())
+            client.txn(Txn.when().then(Txn.read(Keys.of(Bytes.utf8("k")))));
+        Source.Position start = tally.position(revision);
+        List<String> warnings = read(source, start, entry -> settle(entry, admission.of(entry)));
+        if (CapacityCheck.isNeeded(keyspace, tally, expiringKeys)) {
+            var capacity = new CapacityCheck(keyspace, client);
+            read(
+                    source,
+                    start,
+                    entry -> {
+                        if (admission.of(entry) == Fate.STORED) capacity.add(entry);
+                    });
+        }
+        return warnings;
     }
 
     /**
@@ -85,16 +104,17 @@ public final class Import {
 
     private List<String> store(Source source, Batches batches) throws IOException {
         try (Closeable _ = this::save) {
-            List<String> warnings = read(source, batches::add);
+            List<String> warnings = read(source, tally.position(revision), batches::add);
             batches.flush();
             return warnings;
         }
     }
 
-    private List<String> read(Source source, Entry.Sink sink) throws IOException {
+    private List<String> read(Source source, Source.Position after, Entry.Sink sink)
+            throws IOException {
         return source.read(
                 prefix,
-                tally.position(revision),
+                after,
                 entry -> {
                     Stopped.check(isInterrupted);
                     sink.accept(entry);
@@ -105,6 +125,7 @@ public final class Import {
     private void settle(Entry entry, Fate fate) {
         tally.add(entry, fate);
         progress.incrementAndGet();
+        if (!(entry.life() instanceof Life.Endless)) expiringKeys++;
         if (fate.isRefusal()) refused.accept(entry.key(), fate);
     }
 

@@ -1,7 +1,5 @@
 package io.quorate.cli.move;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -13,22 +11,15 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 
 import io.quorate.client.Bytes;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.Charset;
-import java.util.HexFormat;
+import java.io.Reader;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 
-/** Opens JSON as people save it: in UTF-8 or UTF-16, with a byte order mark, or in gzip. */
+/** Reads JSON within bounds on its memory. */
 final class JsonInput {
 
     /** Holds the longest value even if each of its bytes is an escape, and bounds the memory. */
     static final int STRING_CHARS_MAX = 16 << 20;
-
-    private static final int BUFFER_BYTES = 1 << 16;
 
     private static final JsonFactory PARSERS =
             new JsonFactoryBuilder()
@@ -43,36 +34,12 @@ final class JsonInput {
 
     private JsonInput() {}
 
-    /** The parser throws a {@link CharacterCodingException} where the bytes are not text. */
-    static JsonParser of(InputStream saved, Format format) throws IOException {
-        var in = new BufferedInputStream(saved, BUFFER_BYTES);
-        if (head(in).startsWith("1f8b")) {
-            in = new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES), BUFFER_BYTES);
-        }
-        String head = head(in);
-        if (head.equals("efbbbf")) in.skipNBytes(3);
-        Charset charset = charset(head);
-        boolean isRaw = format == Format.REDIS && charset.equals(UTF_8);
-        var decoder = isRaw ? new RawBytes() : charset.newDecoder();
-        return PARSERS.createParser(new InputStreamReader(in, decoder));
+    static JsonParser of(Reader text) throws IOException {
+        return PARSERS.createParser(text);
     }
 
     static JsonParser of(String text) throws IOException {
         return PARSERS.createParser(text);
-    }
-
-    /** JSON begins with an ASCII character, so a zero byte shows UTF-16 without a mark. */
-    private static Charset charset(String head) {
-        if (head.matches("(fffe|feff|00).*")) return UTF_16;
-        return head.startsWith("00", 2) ? UTF_16LE : UTF_8;
-    }
-
-    /** The first three bytes in hexadecimal. They stay in the stream. */
-    private static String head(BufferedInputStream in) throws IOException {
-        in.mark(3);
-        byte[] head = in.readNBytes(3);
-        in.reset();
-        return HexFormat.of().formatHex(head);
     }
 
     /** The bytes of a string. Java would put a question mark for half a surrogate pair. */

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.client.Bytes;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,6 +31,10 @@ final class ObjectDump {
     private final Format format;
     private final Entry.Sink sink;
     private final ExportFrame frame = new ExportFrame();
+
+    /** Of each key. Consul itself holds all its keys in memory. */
+    private final Map<Bytes, String> consulNamespaces = new HashMap<>();
+
     private long etcdKeys;
     private boolean etcdHasValues;
     private boolean etcdHasMore;
@@ -50,9 +57,13 @@ final class ObjectDump {
         } while (json.nextToken() != null);
         frame.checkEnded(json);
         checkEtcdIsWhole();
-        return flagged == 0
-                ? List.of()
-                : List.of("Quorate does not keep Consul's flags; keys that have some: " + flagged);
+        List<String> warnings = new ArrayList<>();
+        if (flagged > 0) {
+            warnings.add("Quorate does not keep Consul's flags; keys that have some: " + flagged);
+        }
+        long namespaces = consulNamespaces.values().stream().distinct().count();
+        if (namespaces > 1) warnings.add(namespaces + " namespaces of Consul go into one keyspace");
+        return warnings;
     }
 
     private void object() throws IOException {
@@ -86,13 +97,18 @@ final class ObjectDump {
     }
 
     private Entry entry(Fields fields) throws JsonParseException {
+        if (fields.has("Key") && fields.mentions("Value") && fields.mentions("Flags")) {
+            throw fields.wrong(
+                    "this is an answer of Consul's HTTP API; run 'consul kv export | kvctl"
+                            + " import'");
+        }
         if (isOf(Format.ETCD, fields, "mod_revision")) return ofEtcd(fields);
         if (isOf(Format.CONSUL, fields, "flags")) return ofConsul(fields);
         return ofQuorate(fields);
     }
 
     private boolean isOf(Format candidate, Fields fields, String typicalField) {
-        return format == candidate || (format == Format.AUTO && fields.has(typicalField));
+        return format == candidate || (format == Format.AUTO && fields.mentions(typicalField));
     }
 
     private Entry ofQuorate(Fields fields) throws JsonParseException {
@@ -108,7 +124,23 @@ final class ObjectDump {
     private Entry ofConsul(Fields fields) throws JsonParseException {
         fields.allowOnly(OF_CONSUL);
         if (!fields.id("flags").isEmpty()) flagged++;
-        return new Entry(fields.bytes("key"), Optional.of(fields.base64("value")), Life.ENDLESS);
+        Bytes key = fields.bytes("key");
+        String namespace = (scope(fields, "partition") + "/" + scope(fields, "namespace")).intern();
+        String first = consulNamespaces.computeIfAbsent(key, _ -> namespace);
+        if (!first.equals(namespace)) {
+            throw fields.wrong(
+                    "this key is in the namespaces "
+                            + Fields.shortened(first)
+                            + " and "
+                            + Fields.shortened(namespace)
+                            + " of Consul; import each into a keyspace of its own, as in 'consul kv"
+                            + " export -namespace NAME | kvctl import --keyspace NAME'");
+        }
+        return new Entry(key, Optional.of(fields.base64("value")), Life.ENDLESS);
+    }
+
+    private static String scope(Fields fields, String name) throws JsonParseException {
+        return fields.has(name) && !fields.text(name).isEmpty() ? fields.text(name) : "default";
     }
 
     private void etcdKvs() throws IOException {

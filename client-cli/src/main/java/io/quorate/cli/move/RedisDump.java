@@ -42,10 +42,17 @@ final class RedisDump {
 
     private void pair() throws IOException {
         Bytes key = RawBytes.of(json, json.currentName());
-        sink.accept(new Entry(key, nextValue(), Life.ENDLESS));
+        json.nextToken();
+        sink.accept(new Entry(key, value(), Life.ENDLESS));
     }
 
     private void row() throws IOException {
+        if (json.hasToken(JsonToken.VALUE_STRING)) {
+            throw new JsonParseException(
+                    json,
+                    "a flat list may be keys alone, or keys and values in turn; dump a hash with"
+                            + " 'redis-cli -3 --json hgetall NAME'");
+        }
         expect(JsonToken.START_ARRAY);
         json.nextToken();
         expect(JsonToken.VALUE_STRING);
@@ -66,8 +73,12 @@ final class RedisDump {
     private Optional<Bytes> nextValue() throws IOException {
         JsonToken token = json.nextToken();
         if (token == JsonToken.END_ARRAY) throw unexpected();
+        return token.isBoolean() ? Optional.empty() : value();
+    }
+
+    private Optional<Bytes> value() throws IOException {
         Optional<String> text = JsonInput.scalar(json);
-        if (text.isEmpty() || token.isBoolean()) return Optional.empty();
+        if (text.isEmpty()) return Optional.empty();
         return Optional.of(RawBytes.of(json, text.get()));
     }
 

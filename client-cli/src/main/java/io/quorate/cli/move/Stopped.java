@@ -14,6 +14,8 @@ public final class Stopped extends RuntimeException {
         NOT_SOUND,
         CANNOT_RESUME,
         KEYSPACE_NOT_FOUND,
+        KEYSPACE_FULL,
+        TOO_MANY_LEASES,
         ETCD_REFUSED,
         ETCD_UNREACHABLE,
         CANCELLED

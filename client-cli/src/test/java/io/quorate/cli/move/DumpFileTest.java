@@ -105,6 +105,91 @@ final class DumpFileTest {
         assertTrue(warnings.getFirst().endsWith("flags; keys that have some: 1"));
     }
 
+    @Test
+    void aFieldThatIsNullStillTellsWhoWroteTheDump() throws IOException {
+        var expected = List.of(entry("a", Bytes.utf8("Ada")));
+        assertEquals(expected, read(Format.AUTO, "{'key':'a','flags':null,'value':'QWRh'}"));
+        assertEquals(
+                expected, read(Format.AUTO, "{'key':'YQ==','mod_revision':null,'value':'QWRh'}"));
+    }
+
+    @Test
+    void oneKeyInTwoNamespacesOfConsulIsRefused() throws IOException {
+        String plain = "{'key':'a','flags':0,'value':''}";
+        String team = plain.replace("}", ",'namespace':'team'}");
+        assertRefused("default/default and default/team", plain + team);
+        assertRefused("default/team and eu/team", team + team.replace("}", ",'partition':'eu'}"));
+        assertEquals(2, read(Format.AUTO, plain + team.replace("team", "default")).size());
+        assertEquals(List.of(), warnings);
+        assertEquals(2, read(Format.AUTO, plain + team.replace("'a'", "'b'")).size());
+        assertEquals(List.of("2 namespaces of Consul go into one keyspace"), warnings);
+    }
+
+    @Test
+    void aFileOfAnotherKindNamesTheCommandThatWorks() throws IOException {
+        assertRefused("--from-etcd", hex("00".repeat(16) + "edda0ced02000000").toArray());
+        assertRefused("redis-cli --json", "REDIS0011\372".getBytes(ISO_8859_1));
+        assertRefused("consul kv export", gzip("meta.json\0\0\0".getBytes(UTF_8)));
+        assertRefused("consul kv export", "[{'LockIndex':0,'Key':'a','Flags':0,'Value':null}]");
+        assertRefused("--restore-from", "QUORATES");
+        assertRefused("CSV", "PK\3\4");
+    }
+
+    @Test
+    void aTableReadsAlikeHoweverItWasSaved() throws IOException {
+        var expected =
+                List.of(entry("é", Bytes.utf8("C:\\new")), entry("b", Bytes.utf8("1,5\n\"")));
+        for (String table :
+                List.of(
+                        "key,value\né,C:\\new\nb,'1,5\n'''",
+                        "\uFEFFKey;Value;\r\né;C:\\new;\r\n;;\r\n  \r\nb;'1,5\n''';\r\n",
+                        "sep=;\n'VALUE';'KEY'\n'C:\\new';'é'\n'1,5\n''';'b'\n",
+                        "key\tvalue_base64\né\tQzpcbmV3\nb\tMSw1CiI=\r")) {
+            assertEquals(expected, read(Format.AUTO, table), table);
+            assertEquals(List.of(), warnings);
+            byte[] wide = table.replace('\'', '"').getBytes(UTF_16LE);
+            assertEquals(expected, read(Format.AUTO, gzip(wide)), table);
+        }
+    }
+
+    @Test
+    void whatATableLeavesOutIsNamed() throws IOException {
+        assertEquals(
+                List.of(
+                        new Entry(
+                                Bytes.utf8("a"),
+                                Optional.of(Bytes.utf8("b")),
+                                new Life.Left(5, ""))),
+                read(Format.AUTO, "Settings\n\nkey, value, ttl_ms, Notes\na, b, 5, fine"));
+        assertEquals(
+                List.of(
+                        "line 1: the lines above the header are left out",
+                        "line 3: the column 'notes' is left out"),
+                warnings);
+        assertEquals(List.of(entry("a", Bytes.utf8("b,c"))), read(Format.TSV, "a\tb,c"));
+        assertTrue(warnings.getFirst().contains("no header"));
+    }
+
+    @Test
+    void aTableThatCouldBeMisreadIsRefusedWithItsLine() {
+        assertRefused("--format csv", "a,b\nc,d");
+        assertRefused("line 3: cell 3", "key,value\na,b\nc,1,5");
+        assertRefused("line 2: cell 3", "key,value,\nc,1,5");
+        assertRefused("line 2: the row has no value", "key,value\nTotal");
+        assertRefused("line 2: a quote is not closed", "key,value\na,'b\nc,d\n");
+        assertRefused("after a closing quote", "key,value\na,'b'c\n");
+        assertRefused("'ttl' is unknown", "key,value,TTL\na,b,30");
+        assertRefused("line 2: ttl_ms", "key;value;ttl_ms\na;b;30.000");
+        assertRefused("two columns", "key,value,value_base64\na,b,Yg==");
+        assertRefused("not UTF-8", "key,value\na,é".getBytes(ISO_8859_1));
+    }
+
+    @Test
+    void anObjectOfKeysAndValuesMayHaveBooleans() throws IOException {
+        assertEquals(
+                List.of(entry("debug", Bytes.utf8("true"))), read(Format.REDIS, "{'debug':true}"));
+    }
+
     /** Rows of the manual's script, and a hash, from redis-cli 7.0.15: a character for a byte. */
     @Test
     void redisHasRowsAndHashes() throws IOException {
@@ -148,6 +233,10 @@ final class DumpFileTest {
             Files.writeString(file, KEY);
             assertThrows(Stopped.class, () -> dump.read(Bytes.EMPTY, START, _ -> {}));
         }
+    }
+
+    private List<Entry> read(Format format, String text) throws IOException {
+        return read(format, text.replace('\'', '"').getBytes(UTF_8));
     }
 
     private List<Entry> read(Format format, byte[] saved) throws IOException {

@@ -1,0 +1,89 @@
+package io.quorate.cli.move;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Keyspace;
+import io.quorate.client.Kv;
+import io.quorate.client.RangePages;
+import io.quorate.client.RangeQuery;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds out in a dry run whether all keys fit together. A key may replace another, so the exact
+ * answer takes memory for each key. It is needed only where the plain sums pass a limit.
+ */
+final class CapacityCheck {
+
+    /** What a group holds. A key with its own time to live takes one. */
+    static final int LEASES_MAX = 100_000;
+
+    private final Keyspace keyspace;
+    private final Map<Bytes, Integer> sizes = new HashMap<>();
+    private final Set<Bytes> ownLeases = new HashSet<>();
+    private final Set<String> sharedLeases = new HashSet<>();
+    private long bytes;
+
+    /** Begins with the keys that the keyspace holds. */
+    CapacityCheck(Keyspace keyspace, Kv store) {
+        this.keyspace = keyspace;
+        if (keyspace.keysMax() == 0 && keyspace.bytesMax() == 0) return;
+        try (RangePages pages = store.pages(RangeQuery.prefix(Bytes.EMPTY))) {
+            while (pages.hasNext()) {
+                for (KeyValue kv : pages.next().kvs()) {
+                    put(kv.key(), kv.key().size() + kv.value().size());
+                }
+            }
+        }
+    }
+
+    /** Whether the keys could pass a limit if none of them replaced another. */
+    static boolean isNeeded(Keyspace keyspace, Tally tally, long expiringKeys) {
+        return exceeds(keyspace.keys() + tally.count(Fate.STORED), keyspace.keysMax())
+                || exceeds(keyspace.bytes() + tally.bytes(), keyspace.bytesMax())
+                || expiringKeys > LEASES_MAX;
+    }
+
+    /** Counts a key that the import would store, and stops where the import would. */
+    void add(Entry entry) {
+        int keysBefore = sizes.size();
+        long bytesBefore = bytes;
+        put(entry.key(), entry.bytes());
+        if (sizes.size() > keysBefore && exceeds(sizes.size(), keyspace.keysMax())) {
+            throw full("--max-keys " + keyspace.keysMax());
+        }
+        if (bytes > bytesBefore && exceeds(bytes, keyspace.bytesMax())) {
+            throw full("--max-bytes " + keyspace.bytesMax());
+        }
+        ownLeases.remove(entry.key());
+        if (!entry.life().lease().isEmpty()) sharedLeases.add(entry.life().lease());
+        else if (!(entry.life() instanceof Life.Endless)) ownLeases.add(entry.key());
+        if (ownLeases.size() + sharedLeases.size() > LEASES_MAX) {
+            throw new Stopped(
+                    Stopped.Why.TOO_MANY_LEASES,
+                    "the import would stop: a group holds "
+                            + LEASES_MAX
+                            + " leases, and each key with its own time to live takes one");
+        }
+    }
+
+    private void put(Bytes key, int size) {
+        bytes += size - sizes.getOrDefault(key, 0);
+        sizes.put(key, size);
+    }
+
+    private static boolean exceeds(long amount, long limit) {
+        return limit > 0 && amount > limit;
+    }
+
+    private static Stopped full(String limit) {
+        return new Stopped(
+                Stopped.Why.KEYSPACE_FULL,
+                "the import would stop at the keyspace's limit "
+                        + limit
+                        + ", which 'kvctl keyspace alter' raises");
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.cli.move;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Where a table has its header, and what separates its cells.
+ *
+ * @param headerLine counted from 1; 0 if the table has no header
+ */
+record CsvLayout(char separator, int headerLine) {
+
+    private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
+
+    /**
+     * Looks for the header. Only a table whose format is named may lack one.
+     *
+     * @param head the beginning of the text
+     */
+    static Optional<CsvLayout> of(String head, Format format) {
+        List<String> lines = head.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            for (char separator : SEPARATORS) {
+                if (isHeader(lines.get(i), separator)) {
+                    return Optional.of(new CsvLayout(separator, i + 1));
+                }
+            }
+        }
+        if (format == Format.TSV) return Optional.of(new CsvLayout('\t', 0));
+        return format == Format.CSV ? Optional.of(new CsvLayout(',', 0)) : Optional.empty();
+    }
+
+    /** The name of a column, however its header is typed. */
+    static String columnName(String cell) {
+        return cell.replaceAll("^[\"\\h]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isHeader(String line, char separator) {
+        List<String> names =
+                Arrays.stream(line.split("[" + separator + "]", -1))
+                        .map(CsvLayout::columnName)
+                        .toList();
+        return (names.contains("key") || names.contains("key_base64"))
+                && (names.contains("value") || names.contains("value_base64"));
+    }
+}
