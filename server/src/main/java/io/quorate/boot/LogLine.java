@@ -19,6 +19,9 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
     /** The most frames of one stack trace. The top ones are the useful ones. */
     private static final int FRAMES_MAX = 32;
 
+    /** The longest message. It may quote what a stranger has sent. */
+    private static final int MESSAGE_CHARS_MAX = 8 << 10;
+
     /** The most nested causes. */
     private static final int CAUSES_MAX = 8;
 
@@ -35,7 +38,7 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
         line.append(event.getThreadName()).append(' ');
         String logger = event.getLoggerName();
         line.append(logger, logger.lastIndexOf('.') + 1, logger.length()).append(' ');
-        line.append(event.getFormattedMessage());
+        appendShortened(line, String.valueOf(event.getFormattedMessage()));
         appendThrown(line, event.getThrowableProxy());
         for (int i = 0; i < line.length(); i++) {
             if (Character.isISOControl(line.charAt(i))) line.setCharAt(i, ' ');
@@ -43,11 +46,16 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
         return line.append('\n').toString();
     }
 
+    private static void appendShortened(StringBuilder line, String message) {
+        line.append(message, 0, Math.min(message.length(), MESSAGE_CHARS_MAX));
+        if (message.length() > MESSAGE_CHARS_MAX) line.append("...");
+    }
+
     private static void appendThrown(StringBuilder line, IThrowableProxy thrown) {
         IThrowableProxy cause = thrown;
         for (int i = 0; cause != null && i < CAUSES_MAX; i++) {
             line.append(i == 0 ? " | " : " | caused by ").append(cause.getClassName());
-            if (cause.getMessage() != null) line.append(": ").append(cause.getMessage());
+            if (cause.getMessage() != null) appendShortened(line, ": " + cause.getMessage());
             StackTraceElementProxy[] frames = cause.getStackTraceElementProxyArray();
             int shown = Math.min(frames.length - cause.getCommonFrames(), FRAMES_MAX);
             for (int f = 0; f < shown; f++) line.append(' ').append(frames[f].getSTEAsString());

@@ -5,17 +5,18 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +30,12 @@ public final class Logging extends ContextAwareBase implements Configurator {
     /** The level of this project's classes until the settings are read, for tests and tools. */
     static final String LEVEL_PROPERTY = "quorate.log.level";
 
-    private static final String OURS = "io.quorate";
+    static final String OURS = "io.quorate";
+
+    /** How long a process that ends waits for the reader of its log. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final LogAppender STANDARD_ERROR = new LogAppender(System.err);
 
     /**
      * These loggers report at length every call whose client left before the answer, every request
@@ -52,27 +58,63 @@ public final class Logging extends ContextAwareBase implements Configurator {
         OF_CALLS.forEach(logger -> logger.setLevel(java.util.logging.Level.SEVERE));
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
-        root.addAppender(standardError(context));
+        STANDARD_ERROR.setContext(context);
+        STANDARD_ERROR.start();
+        root.addAppender(STANDARD_ERROR);
+        redirectJdkLogging();
         Level level = Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO);
         context.getLogger(OURS).setLevel(level);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext context) {
-        var layout = new LogLine();
-        layout.setContext(context);
-        layout.start();
-        var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
-        encoder.setContext(context);
-        encoder.setCharset(StandardCharsets.UTF_8);
-        encoder.setLayout(layout);
-        encoder.start();
-        var appender = new ConsoleAppender<ILoggingEvent>();
-        appender.setContext(context);
-        appender.setTarget(ConsoleTarget.SystemErr.getName());
-        appender.setEncoder(encoder);
-        appender.start();
-        return appender;
+    /** gRPC logs through the JDK, whose own handler would wait for standard error. */
+    private static void redirectJdkLogging() {
+        var root = java.util.logging.Logger.getLogger("");
+        for (Handler handler : root.getHandlers()) root.removeHandler(handler);
+        root.setLevel(java.util.logging.Level.WARNING);
+        root.addHandler(new JdkHandler());
+    }
+
+    private static final class JdkHandler extends Handler {
+
+        private final Formatter formatter = new SimpleFormatter();
+
+        @Override
+        public void publish(LogRecord record) {
+            Logger log = LoggerFactory.getLogger(String.valueOf(record.getLoggerName()));
+            String message = formatter.formatMessage(record);
+            if (record.getLevel().equals(java.util.logging.Level.SEVERE)) {
+                log.error(message, record.getThrown());
+            } else {
+                log.warn(message, record.getThrown());
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** Writes a line to standard error as it is, after those that wait. */
+    static void print(String line) {
+        STANDARD_ERROR.queue().add((line + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Lets the last lines out before the process ends, unless nobody reads them. */
+    static void flush() {
+        var _ = STANDARD_ERROR.queue().flush(FLUSH_TIMEOUT);
+    }
+
+    /** The number of lines that standard error did not take in time. */
+    static long linesUnread() {
+        return STANDARD_ERROR.queue().dropped();
+    }
+
+    /** The number of lines that were left out because their kind came too often. */
+    static long linesSuppressed() {
+        return STANDARD_ERROR.limiter().suppressed();
     }
 
     /** Sets the level of this project's classes. Libraries log only warnings. */

@@ -32,12 +32,19 @@ public final class Main {
 
     private static void survive(KvdConfig config) {
         try {
-            System.out.println(SoleSurvivor.make(config));
+            String result = SoleSurvivor.make(config);
+            Logging.flush();
+            System.out.println(result);
             System.exit(ExitCode.DONE.code());
         } catch (CannotStart why) {
-            System.err.println("kvd: " + why.getMessage());
-            System.exit(ExitCode.CANNOT_START.code());
+            cannotStart(why);
         }
+    }
+
+    private static void cannotStart(CannotStart why) {
+        Logging.print("kvd: " + why.getMessage());
+        Logging.flush();
+        System.exit(ExitCode.CANNOT_START.code());
     }
 
     private static void run(KvdConfig config) {
@@ -45,13 +52,15 @@ public final class Main {
         System.setProperty(
                 "quorate.log.level", config.operation().logLevel().name().toLowerCase(Locale.ROOT));
         Logger log = LoggerFactory.getLogger(Main.class);
+        // The JVM's own handler would wait for standard error.
+        Thread.setDefaultUncaughtExceptionHandler(
+                (_, broken) -> log.error("a thread has ended: {}", broken.getMessage(), broken));
         try {
             var node = Restarting.start(ItsCluster.of(config), broken -> halt(log, broken));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
         } catch (CannotStart why) {
             log.debug("cannot start", why);
-            System.err.println("kvd: " + why.getMessage());
-            System.exit(ExitCode.CANNOT_START.code());
+            cannotStart(why);
         } catch (RuntimeException | Error broken) {
             // Threads that have started already would keep the process alive.
             halt(log, broken);
@@ -61,12 +70,14 @@ public final class Main {
     /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */
     private static void stop(Restarting node) {
         node.close();
+        Logging.flush();
         Runtime.getRuntime().halt(ExitCode.DONE.code());
     }
 
     /** Ends the process at once. The memory can no longer be trusted, but the disk can. */
     private static void halt(Logger log, Throwable broken) {
         log.error("halted: {}", broken.getMessage(), broken);
+        Logging.flush();
         Runtime.getRuntime().halt(ExitCode.of(broken).code());
     }
 }

@@ -98,6 +98,7 @@ public final class Node implements AutoCloseable {
      */
     public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
         var metrics = new NodeMetrics(config.id(), Version.current());
+        metrics.watchLog(Logging::linesUnread, Logging::linesSuppressed);
         Storage storage = Storage.open(config, Measuring.store(metrics));
         storage.directory().warnings().forEach(LOG::warn);
         Advertised.warnings(config).forEach(LOG::warn);

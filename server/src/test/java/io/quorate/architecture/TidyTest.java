@@ -94,7 +94,7 @@ class TidyTest {
                         "a server logs; only its start prints",
                         "System\\.(out|err)\\b|printStackTrace",
                         SERVER,
-                        "/boot/Main\\.java$|/adapter/(loop|file)/",
+                        "/boot/(Main|Logging)\\.java$|/adapter/(loop|file)/",
                         "System.out.println();"),
                 Rule.of(
                         "only a start ends the process",

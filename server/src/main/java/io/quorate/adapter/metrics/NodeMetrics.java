@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -15,6 +16,7 @@ import io.quorate.replica.ReplicaStatus;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -81,6 +83,24 @@ public final class NodeMetrics implements AutoCloseable {
         new JvmThreadMetrics().bindTo(registry);
         collections.bindTo(registry);
         ProcessMetrics.bindTo(registry);
+    }
+
+    /**
+     * Connects the counts of lost log lines.
+     *
+     * @param unread those that standard error did not take in time
+     * @param suppressed those whose kind came too often
+     */
+    public void watchLog(LongSupplier unread, LongSupplier suppressed) {
+        droppedLines("unread", unread);
+        droppedLines("rate", suppressed);
+    }
+
+    private void droppedLines(String reason, LongSupplier count) {
+        FunctionCounter.builder("quorate.log.lines.dropped", this, _ -> count.getAsLong())
+                .description("Log lines that were not written")
+                .tag("reason", reason)
+                .register(registry);
     }
 
     private Counter server(String name, String help) {
