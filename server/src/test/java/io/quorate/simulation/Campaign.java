@@ -28,12 +28,14 @@ final class Campaign {
 
     private final EngineKind engine;
     private final long firstSeed;
+    private final int stride;
     private final AtomicLong next = new AtomicLong();
     private final long[] hashes;
     private final Counts counts = new Counts();
     private final List<SeedFailed> failures = new ArrayList<>();
 
-    private Campaign(EngineKind engine, long firstSeed, int seeds) {
+    private Campaign(EngineKind engine, long firstSeed, int stride, int seeds) {
+        this.stride = stride;
         this.engine = engine;
         this.firstSeed = firstSeed;
         hashes = new long[seeds];
@@ -41,7 +43,12 @@ final class Campaign {
 
     /** Runs so many seeds from a first one on. */
     static Result run(EngineKind engine, long firstSeed, int seeds, int threads) {
-        var campaign = new Campaign(engine, firstSeed, seeds);
+        return run(engine, firstSeed, 1, seeds, threads);
+    }
+
+    /** The same for seeds that lie a stride apart. */
+    static Result run(EngineKind engine, long firstSeed, int stride, int seeds, int threads) {
+        var campaign = new Campaign(engine, firstSeed, stride, seeds);
         List<Thread> workers = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             workers.add(Thread.ofPlatform().name("simulation-" + i).start(campaign::work));
@@ -70,7 +77,7 @@ final class Campaign {
             var its = new Counts();
             long hash = 0;
             try {
-                hash = Simulation.run(engine, firstSeed + i, its);
+                hash = Simulation.run(engine, firstSeed + i * stride, its);
             } catch (SeedFailed failed) {
                 if (!goesOnAfter(failed)) return;
             }

@@ -56,6 +56,8 @@ final class Caution {
     /** Whether it is certain that no group waits for a node any more. */
     boolean hasLeftAllGroups(NodeId node) {
         return groups.first().memberships().isCommittedAsRemoved(node)
-                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node));
+                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node))
+                && groups.liveRings().stream()
+                        .noneMatch(ring -> ring.checks().ring().holders().contains(node));
     }
 }

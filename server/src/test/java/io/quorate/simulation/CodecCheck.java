@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.adapter.grpc.digest.DigestCodec;
+import io.quorate.adapter.grpc.dynamo.DynamoCodec;
 import io.quorate.adapter.grpc.paxos.PaxosCodec;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
@@ -16,7 +17,7 @@ import java.util.List;
 final class CodecCheck {
 
     private final PeerCodec codec =
-            new DigestCodec(new SnapshotCodec(new PaxosCodec(new RaftCodec())));
+            new DynamoCodec(new DigestCodec(new SnapshotCodec(new PaxosCodec(new RaftCodec()))));
     private final int everyNth;
     private long messages;
 

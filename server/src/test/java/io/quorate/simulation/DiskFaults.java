@@ -141,9 +141,9 @@ final class DiskFaults {
         if (!isSurvivable || host.process().isEmpty() || !cluster.mayLose(host)) return;
         world.saw(Situation.ROW_ROTTED);
         if (random.nextBoolean()) {
-            host.storage().anyStates().rot();
+            host.storage().anyStatesOfAGroup().rot();
         } else {
-            host.storage().anyStates().rotDigest();
+            host.storage().anyStatesOfAGroup().rotDigest();
             host.kill("killed, to find another digest");
             host.startLater();
         }

@@ -27,12 +27,15 @@ final class Ending {
     /** One run with groups of this many ends with a busy group beside quiet ones. */
     private static final int RUNS_A_TURNOVER = 4;
 
+    private static final long REMOVAL_PAUSE_NANOS = 200_000_000;
+
     private final Groups groups;
     private final Cluster cluster;
     private final Healing healing;
     private final World world;
     private final Patience patience;
     private final SplittableRandom random;
+    private long nextRemovalNanos;
 
     Ending(Groups groups, Cluster cluster, Healing healing) {
         this.groups = groups;
@@ -58,6 +61,9 @@ final class Ending {
             group.answers().settled();
             group.watchers().requireRight();
         }
+        for (SimulatedRing ring : groups.rings()) {
+            if (ring.hasEnded()) world.saw(Situation.RING_ENDED);
+        }
     }
 
     /** A creation that was under way may still add a group meanwhile. */
@@ -67,6 +73,10 @@ final class Ending {
 
     private Settling settling(SimulatedGroup group) {
         return new Settling(group, cluster);
+    }
+
+    private RingEnding ending(SimulatedRing ring) {
+        return new RingEnding(ring, groups.first(), cluster);
     }
 
     /** What was damaged is found, and everybody tries to go on: nobody has to, nobody may lie. */
@@ -91,12 +101,15 @@ final class Ending {
                 if (isKnownToAll(core, group)) settling(group).demandProgress("a healed majority");
             }
         }
+        for (SimulatedRing ring : groups.liveRings()) ending(ring).demandProgress(core);
         heal(List.copyOf(cluster.hosts()));
         world.event("all healed", Trace.NOBODY, 0, "");
         each(group -> settling(group).demandProgress("a healed cluster"));
         each(group -> patience.until("callers whose calls end", group::areCallersIdle));
+        if (world.swarm().hasGroups()) removeGoneMembers();
         patience.until("nodes that follow the directory", this::isDirectoryFollowed);
         each(this::demandMembers);
+        for (SimulatedRing ring : groups.liveRings()) ending(ring).demandRest();
         each(group -> settling(group).demandRest());
         if (world.swarm().hasGroups() && random.nextInt(RUNS_A_TURNOVER) == 0) {
             // A change of the members may still be under way, and a node that leaves writes no
@@ -107,6 +120,28 @@ final class Ending {
                     .findFirst()
                     .ifPresent(settling(groups.first())::demandTurnover);
         }
+    }
+
+    /**
+     * The operator removes whoever has lost a disk, as the manual says, and asks until it is done.
+     */
+    private void removeGoneMembers() {
+        for (SimulatedHost host : cluster.hosts()) {
+            host.replica(GroupId.FIRST).ifPresent(SimulatedReplica::takeChanges);
+        }
+        patience.until("a cluster without its lost members", this::hasOnlyWholeMembers);
+    }
+
+    private boolean hasOnlyWholeMembers() {
+        var gone = new TreeSet<>(members().ids());
+        gone.removeIf(id -> !cluster.host(id).isGone());
+        if (gone.isEmpty()) return !members().isChanging();
+        if (world.nowNanos() >= nextRemovalNanos) {
+            nextRemovalNanos = world.nowNanos() + REMOVAL_PAUSE_NANOS;
+            world.saw(Situation.GONE_MEMBER_REMOVED);
+            new Operator(world, cluster, healing, random).remove(gone);
+        }
+        return false;
     }
 
     /** As few as can decide, whatever becomes of a change of the membership that is under way. */
@@ -156,6 +191,7 @@ final class Ending {
             if (group.hasEnded()) return false;
             named.add(group.id());
         }
+        groups.liveRings().forEach(ring -> named.add(ring.id()));
         return members().ids().stream()
                 .map(cluster::host)
                 .filter(host -> !host.isGone())
@@ -173,18 +209,12 @@ final class Ending {
         return groups.first().memberships().committedMembers();
     }
 
-    /**
-     * A member that is gone cannot catch up. So a group may wait for it until the operator removes
-     * it.
-     */
     private boolean hasFollowedTheMembers(SimulatedGroup group) {
         Members own = group.memberships().committedMembers();
         Members wanted = members();
-        boolean mayWait = wanted.ids().stream().map(cluster::host).anyMatch(SimulatedHost::isGone);
-        if (wanted.isChanging()) return mayWait;
-        return own.target().ids().equals(wanted.ids())
-                && own.nextVoters().equals(wanted.voters())
-                && (mayWait || !own.isChanging());
+        return !own.isChanging()
+                && own.ids().equals(wanted.ids())
+                && own.voters().equals(wanted.voters());
     }
 
     private void demandMembers(SimulatedGroup group) {

@@ -1,5 +1,8 @@
 package io.quorate.simulation;
 
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -7,9 +10,12 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Target;
+import io.quorate.core.placement.Zones;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Standing;
@@ -18,7 +24,7 @@ import io.quorate.replica.WriteAnswer;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Makes and ends groups while the faults last, and sends clients to most of them. */
+/** Makes and ends groups and rings while the faults last, and sends clients to most of them. */
 final class Founder implements WriteAnswer {
 
     private static final long LOOK_MEAN_NANOS = 150_000_000;
@@ -34,7 +40,7 @@ final class Founder implements WriteAnswer {
     private final Healing healing;
     private final World world;
     private final SplittableRandom random;
-    private int known = 1;
+    private int known;
 
     Founder(Groups groups, Cluster cluster, Healing healing) {
         this.groups = groups;
@@ -49,10 +55,11 @@ final class Founder implements WriteAnswer {
     }
 
     private void look() {
-        while (known < groups.all().size()) welcome(groups.all().get(known++));
+        List<Home> ever = groups.directory().ever();
+        while (known < ever.size()) welcome(ever.get(known++));
         groups.all().stream().filter(SimulatedGroup::hasEnded).forEach(SimulatedGroup::stop);
-        List<SimulatedGroup> homes = groups.homes();
-        if (known < EVER_MAX) {
+        List<Home> homes = groups.directory().now();
+        if (known + 1 < EVER_MAX) {
             if (homes.size() + 1 < world.swarm().groups()) cluster.leader().ifPresent(this::make);
             if (!homes.isEmpty() && random.nextInt(LOOKS_AN_END) == 0)
                 end(homes.get(random.nextInt(homes.size())));
@@ -60,9 +67,10 @@ final class Founder implements WriteAnswer {
         begin();
     }
 
-    private void welcome(SimulatedGroup group) {
+    private void welcome(Home home) {
         if (random.nextInt(4) == 0) world.saw(Situation.GROUP_WAS_QUIET);
-        else group.begin(cluster);
+        else if (home.ring().isEmpty()) groups.of(home.group()).begin(cluster);
+        else groups.ring(home.group()).begin(cluster, healing);
     }
 
     /**
@@ -73,26 +81,47 @@ final class Founder implements WriteAnswer {
         Members members = groups.first().memberships().committedMembers();
         int version = leader.replica(GroupId.FIRST).orElseThrow().state().clusterVersion();
         if (members.isChanging() || version < ClusterVersion.WITH_GROUPS) return;
-        Members founders = Members.settled(members.target().voters(), members.target().learners());
         String name = "home" + random.nextInt(world.swarm().groups() - 1);
+        boolean isRing = random.nextInt(5) < 2;
         var keyspace =
                 new Command.CreateKeyspace(
-                        name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
-        ask(
-                leader,
-                GroupId.FIRST,
-                new Command.CreateHome(keyspace, new Route.InGroup(engine(), founders)));
+                        name,
+                        isRing ? Keyspace.Replication.QUORUM : Keyspace.Replication.CONSENSUS,
+                        KeyspaceLimits.NONE);
+        Route route = isRing ? onRing(members) : inGroup(members.target());
+        ask(leader, GroupId.FIRST, new Command.CreateHome(keyspace, route));
     }
 
-    /** Under Paxos, both engines work side by side. */
-    private EngineKind engine() {
-        boolean isPaxos = world.invariants().kind() == EngineKind.PAXOS && random.nextInt(3) > 0;
-        return isPaxos ? EngineKind.PAXOS : EngineKind.RAFT;
+    /** Two groups of three have the engine of group 1. */
+    private Route inGroup(Target members) {
+        boolean isPaxos =
+                (world.invariants().kind() == EngineKind.PAXOS) == (random.nextInt(3) > 0);
+        return new Route.InGroup(
+                isPaxos ? EngineKind.PAXOS : EngineKind.RAFT,
+                Members.settled(members.voters(), members.learners()));
     }
 
-    private void end(SimulatedGroup group) {
+    /** Often on all voters, so that a removal shrinks the ring. */
+    private Route onRing(Members members) {
+        int most = Math.min(RingSettings.COPIES_MAX, members.voters().size());
+        int copies = Math.min(most, List.of(1, 2, 3, 3, 3, most, most).get(random.nextInt(7)));
+        int majority = RingSettings.majority(copies);
+        var conflict =
+                random.nextInt(3) == 0
+                        ? RingSettings.Conflict.LAST_WRITER_WINS
+                        : RingSettings.Conflict.SIBLINGS;
+        byte[] secret = new byte[Ring.SECRET_BYTES];
+        random.nextBytes(secret);
+        var settings = new RingSettings(copies, majority, majority, conflict);
+        return new Route.OnRing(
+                Ring.found(settings, Bytes.wrap(secret), members.voters(), Zones.NONE));
+    }
+
+    /** The keyspace of a group ends in its own log, and that of a ring in the directory. */
+    private void end(Home home) {
+        GroupId log = home.ring().isEmpty() ? home.group() : GroupId.FIRST;
         for (SimulatedHost host : cluster.hosts())
-            ask(host, group.id(), new Command.DeleteKeyspace(group.keyspace()));
+            ask(host, log, new Command.DeleteKeyspace(home.keyspace().id()));
     }
 
     private void ask(SimulatedHost host, GroupId group, Command command) {

@@ -8,11 +8,15 @@ import io.quorate.core.engine.Members;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The groups of a run. Each exists from the moment at which any node applies its creation. */
+/**
+ * The groups and rings of a run. Each exists from the moment at which any node applies its
+ * creation.
+ */
 final class Groups {
 
     private final SimulatedGroup.Stage stage;
     private final List<SimulatedGroup> all = new ArrayList<>();
+    private final List<SimulatedRing> rings = new ArrayList<>();
 
     Groups(SimulatedGroup.Stage stage, Members first) {
         this.stage = stage;
@@ -26,30 +30,52 @@ final class Groups {
     }
 
     SimulatedGroup of(GroupId id) {
-        return all().get(id.value() - 1);
+        return all().stream().filter(group -> group.id().equals(id)).findAny().orElseThrow();
+    }
+
+    SimulatedRing ring(GroupId id) {
+        return rings().stream().filter(ring -> ring.id().equals(id)).findAny().orElseThrow();
     }
 
     TrueDirectory directory() {
         return first().world().ledger().state().keyspaces().directory();
     }
 
-    /** All that there ever were, by their numbers. The list grows. */
+    /** All consensus groups that there ever were, by their numbers. The list grows. */
     List<SimulatedGroup> all() {
         List<Home> homes = directory().ever();
-        while (all.size() <= homes.size())
-            all.add(new SimulatedGroup(stage, homes.get(all.size() - 1)));
+        while (all.size() + rings.size() <= homes.size()) {
+            Home home = homes.get(all.size() + rings.size() - 1);
+            if (home.ring().isEmpty()) all.add(new SimulatedGroup(stage, home));
+            else rings.add(new SimulatedRing(stage, first().world(), home));
+        }
         return all;
     }
 
-    /** Those that the directory names now. */
+    /** The same for rings. */
+    List<SimulatedRing> rings() {
+        all();
+        return rings;
+    }
+
+    /** The consensus groups that the directory names now. */
     List<SimulatedGroup> homes() {
-        return directory().now().stream().map(home -> of(home.group())).toList();
+        return directory().now().stream()
+                .filter(home -> home.ring().isEmpty())
+                .map(home -> of(home.group()))
+                .toList();
+    }
+
+    /** The rings that the directory names now. */
+    List<SimulatedRing> liveRings() {
+        return rings().stream().filter(ring -> !ring.hasEnded()).toList();
     }
 
     /** How many operations the clients of all groups have begun. */
     int begun() {
         int begun = 0;
         for (SimulatedGroup group : all) begun += group.answers().begun();
+        for (SimulatedRing ring : rings) begun += ring.begun();
         return begun;
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -168,7 +169,8 @@ final class Ledger {
         }
         applied = index;
         switch (entry.kind()) {
-            case NO_OP, MEMBERSHIP -> {}
+            case NO_OP -> {}
+            case MEMBERSHIP -> state.keyspaces().directory().membersAre(Members.of(entry));
             case COMMAND -> {
                 Command command = CommandCodec.decode(entry.payload());
                 commands.put(entry.id(), command);

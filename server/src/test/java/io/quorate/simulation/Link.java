@@ -1,5 +1,6 @@
 package io.quorate.simulation;
 
+import io.quorate.core.dynamo.Letter;
 import io.quorate.core.engine.PeerMessage;
 
 import java.util.ArrayDeque;
@@ -173,7 +174,8 @@ final class Link {
         if (arrival < lastArrivalNanos) counts.saw(Situation.MESSAGE_OVERTAKEN);
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
         scheduler.at(arrival, () -> arriveUnlessCut(alone));
-        if (random.nextDouble() < repeat) {
+        // The protocol of rings counts on links that repeat nothing.
+        if (random.nextDouble() < repeat && !(message.message() instanceof Letter)) {
             counts.saw(Situation.MESSAGE_REPEATED);
             scheduler.after(3 * delay() + delay(), () -> arriveUnlessCut(alone));
         }

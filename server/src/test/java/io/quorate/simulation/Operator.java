@@ -85,6 +85,14 @@ final class Operator {
         }
     }
 
+    /** Asks whoever leads to remove some members. */
+    void remove(SortedSet<NodeId> ids) {
+        var removal = new MembershipChange.Remove(ids);
+        Members members = world.invariants().memberships().committedMembers();
+        if (removal.from(members) instanceof MembershipChange.Aim.At(Target target))
+            cluster.leader().ifPresent(leader -> ask(leader, removal, target, Set.of()));
+    }
+
     /**
      * Asks for a change.
      *

@@ -77,7 +77,7 @@ final class Run {
         new Founder(groups, cluster, healing).begin();
         new Traveller(groups, cluster, healing).goOn();
         new Patience(groups.first(), cluster)
-                .until("a second group", () -> groups.all().size() > 1);
+                .until("a second group", () -> !groups.directory().ever().isEmpty());
     }
 
     /** Adds the length of this run to the counts. */

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Virtual time: what is to happen, by time, and at one time in the order in which it was asked for.
  * A binary heap over arrays, since it holds every event of a run.
  */
-final class Scheduler {
+public final class Scheduler {
 
     private static final int CAPACITY_MIN = 1 << 10;
 
@@ -19,12 +19,12 @@ final class Scheduler {
     private long happened;
 
     /** The time, in nanoseconds since the run began. */
-    long nowNanos() {
+    public long nowNanos() {
         return nowNanos;
     }
 
     /** How many events have happened. */
-    long happened() {
+    public long happened() {
         return happened;
     }
 
@@ -39,7 +39,7 @@ final class Scheduler {
     }
 
     /** Has something happen at a time, or now if it has passed. */
-    void at(long timeNanos, Runnable event) {
+    public void at(long timeNanos, Runnable event) {
         if (size == times.length) grow();
         long time = Math.max(timeNanos, nowNanos);
         long order = ++lastOrder;
@@ -76,6 +76,13 @@ final class Scheduler {
         happened++;
         event.run();
         return true;
+    }
+
+    /** Lets the next event happen, unless it comes after a time. Then that time comes instead. */
+    public boolean nextUntil(long endNanos) {
+        if (size > 0 && times[0] <= endNanos) return next();
+        nowNanos = endNanos;
+        return false;
     }
 
     private void removeFirst() {

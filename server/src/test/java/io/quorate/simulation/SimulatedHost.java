@@ -187,7 +187,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         damage.requireDone(damaged.getMessage());
         world.saw(Situation.DAMAGE_REFUSED);
         world.event("refuses", index, 0, damaged.getMessage());
-        isLost = true;
+        lost();
     }
 
     /** The process ends; what it wrote stays in the page cache. */
@@ -213,6 +213,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         isListening = false;
         fuse = NEVER;
         for (SimulatedGroup group : groups.all()) group.world().invariants().ended(index);
+        for (SimulatedRing ring : groups.rings()) ring.node(this).closed();
         if (isPowerLost) storage.losePower();
         else storage.endProcess();
     }
@@ -240,7 +241,12 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     /** The disk is gone with all that was on it, and the node with it. */
     void loseDisk() {
         losePower("loses its disk");
+        lost();
+    }
+
+    private void lost() {
         isLost = true;
+        for (SimulatedRing ring : groups.rings()) ring.node(this).lost();
     }
 
     /** Somebody puts an empty disk in the lost one's place, and starts the node as ever. */

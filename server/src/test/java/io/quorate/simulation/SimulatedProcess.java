@@ -3,7 +3,10 @@ package io.quorate.simulation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.Arrival;
+import io.quorate.replica.Durability;
+import io.quorate.replica.Outbox;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalNewer;
@@ -23,7 +26,7 @@ import java.util.function.Supplier;
  * One life of a node: the production residents and journal, driven as {@code NodeLoop} and {@code
  * JournalThread} drive them. What outlives it is the {@link SimulatedHost}'s.
  */
-final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
+final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes, Outbox {
 
     /** What one arrival costs the loop. */
     private static final long ARRIVAL_NANOS = 2_000;
@@ -33,6 +36,7 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
     private final SplittableRandom random;
     private final SimulatedJournal actor;
     private final Residents residents;
+    private final Durability durability;
     private final SimulatedHosting hosting;
     private final SimulatedTimer timer;
     private final SimulatedEntrance entrance;
@@ -56,6 +60,7 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
         actor = new SimulatedJournal(journal, this);
         timer = new SimulatedTimer(world, host.clock(), this, random, this::passSoon);
         residents = new Residents(world.swarm().limits().requestsMax(), this::nowNanos, _ -> {});
+        durability = residents.watched(actor);
         hosting = new SimulatedHosting(this, groups, residents);
         hosting.begin(journal);
         Members members = hosting.find(GroupId.FIRST).orElseThrow().recovered().members();
@@ -99,6 +104,11 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
         return actor;
     }
 
+    /** The journal as the residents use it. */
+    Durability durability() {
+        return durability;
+    }
+
     SimulatedHosting hosting() {
         return hosting;
     }
@@ -106,9 +116,13 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
     void hear(NodeId peer, long incarnation, int clusterVersion, Addressed heard) {
         if (!entrance.hears(peer, incarnation)) return;
         meet(peer, incarnation, clusterVersion);
-        if (hosting.find(heard.group()).isEmpty())
-            world.saw(Situation.MESSAGE_FOR_A_GROUP_NOT_HELD);
-        post(heard.group(), new Arrival.FromPeer(peer, heard.message()));
+        if (!hosting.holds(heard.group())) world.saw(Situation.MESSAGE_FOR_A_GROUP_NOT_HELD);
+        // A member may answer for a ring that it does not hold, and a fault may strike then.
+        guard(
+                () ->
+                        hosting.forPeers()
+                                .post(heard.group(), new Arrival.FromPeer(peer, heard.message())));
+        passSoon();
     }
 
     private void meet(NodeId node, long incarnation, int clusterVersion) {
@@ -187,7 +201,7 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
 
     @Override
     public void durable(GroupId group, long ticket) {
-        hosting.find(group).ifPresent(replica -> replica.durable(ticket));
+        hosting.durable(group, ticket);
     }
 
     @Override
@@ -216,12 +230,16 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes {
     }
 
     /** Queues a message until the pass ends. */
-    void send(NodeId to, Addressed message) {
-        outgoing.computeIfAbsent(to, absent -> new ArrayList<>()).add(message);
+    @Override
+    public void send(GroupId group, NodeId to, PeerMessage message) {
+        if (!entrance.takesPart()) return;
+        outgoing.computeIfAbsent(to, absent -> new ArrayList<>())
+                .add(new Addressed(group, message));
         if (host.isFuseLit() && random.nextInt(4) == 0) flush();
     }
 
-    private void flush() {
+    @Override
+    public void flush() {
         for (Map.Entry<NodeId, List<Addressed>> peer : outgoing.entrySet()) {
             if (peer.getValue().isEmpty()) continue;
             host.burn();

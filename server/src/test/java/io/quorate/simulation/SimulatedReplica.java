@@ -145,6 +145,11 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         losesChanges = true;
     }
 
+    /** Changes that come from now on are not lost. */
+    void takeChanges() {
+        losesChanges = false;
+    }
+
     @Override
     public void turn(long now, Queue<Arrival> arrivals) {
         if (losesChanges) arrivals.removeIf(arrival -> arrival instanceof Arrival.Change);
@@ -196,7 +201,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         if (!process.entrance().takesPart()) return;
         host.burn();
         world.invariants().leaves(host.index(), to, message);
-        process.send(to, new Addressed(group, message));
+        process.send(group, to, message);
     }
 
     /** The process sends for all groups together, when the pass ends. */
@@ -207,13 +212,13 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
     public void persist(GroupId group, Effect.Persist persist) {
         host.burn();
         world.event("persists", host.index(), persist.ticket(), persist);
-        process.journal().persist(group, persist);
+        process.durability().persist(group, persist);
     }
 
     @Override
     public void fetch(GroupId group, Effect.FetchEntries fetch) {
         host.burn();
-        process.journal().fetch(group, fetch);
+        process.durability().fetch(group, fetch);
     }
 
     @Override
@@ -226,7 +231,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
                 index,
                 shelf.durableApplied());
         world.saw(Situation.JOURNAL_COMPACTED);
-        process.journal().release(group, index);
+        process.durability().release(group, index);
     }
 
     private void flushStore(long index) {

@@ -24,6 +24,7 @@ final class SimulatedStates {
     private boolean isRotten;
     private boolean wasRotten;
     private boolean isStoreStalled;
+    private boolean isOfARing;
 
     SimulatedStates(SplittableRandom random) {
         this.random = random;
@@ -38,6 +39,16 @@ final class SimulatedStates {
     void opened(StateShelf shelf) {
         live = Optional.of(shelf);
         stallStore(isStoreStalled);
+    }
+
+    /** A process has opened the states of a ring. Its own simulator lets its rows rot. */
+    void openedAsRing(StateShelf shelf) {
+        isOfARing = true;
+        opened(shelf);
+    }
+
+    boolean isOfARing() {
+        return isOfARing;
     }
 
     /** The store that is in use takes no batches, or takes them again. */

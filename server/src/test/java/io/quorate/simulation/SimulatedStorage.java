@@ -69,6 +69,12 @@ final class SimulatedStorage {
         return List.copyOf(states.values()).get(random.nextInt(states.size()));
     }
 
+    /** The states of any group that is no ring. */
+    SimulatedStates anyStatesOfAGroup() {
+        var all = states.values().stream().filter(each -> !each.isOfARing()).toList();
+        return all.get(random.nextInt(all.size()));
+    }
+
     /** Whether the store of any group is rotten. */
     boolean isRotten() {
         return states.values().stream().anyMatch(SimulatedStates::isRotten);

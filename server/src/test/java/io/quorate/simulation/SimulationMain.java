@@ -14,6 +14,7 @@ import java.util.Optional;
  * <pre>
  *   sim.seeds      how many; 1,000 if nothing is said
  *   sim.firstSeed  the first of them; 1 if nothing is said
+ *   sim.stride     from one seed to the next; 1 if nothing is said
  *   sim.seed       this one alone, told event by event if it fails
  *   sim.engine     raft or paxos; raft if nothing is said
  *   sim.threads    how many run at once; all processors if nothing is said
@@ -67,12 +68,14 @@ public final class SimulationMain {
     private static boolean runMany(EngineKind engine) throws IOException {
         long first = Long.getLong("sim.firstSeed", 1);
         int seeds = Integer.getInteger("sim.seeds", 1_000);
+        int stride = Integer.getInteger("sim.stride", 1);
         int processors = Runtime.getRuntime().availableProcessors();
         int threads = Integer.getInteger("sim.threads", processors);
         long began = System.nanoTime();
-        Campaign.Result result = Campaign.run(engine, first, seeds, threads);
+        Campaign.Result result = Campaign.run(engine, first, stride, seeds, threads);
         long seconds = (System.nanoTime() - began) / 1_000_000_000;
-        System.out.printf("seeds %d to %d in %d s%n", first, first + seeds - 1, seconds);
+        System.out.printf(
+                "seeds %d to %d in %d s%n", first, first + (seeds - 1L) * stride, seconds);
         System.out.print(result.counts().report());
         write(result);
         for (SeedFailed failed : result.failures()) {
@@ -85,7 +88,9 @@ public final class SimulationMain {
                     Replay.of(engine, firstFailed, Optional.empty()).orElse("it does not repeat"));
         }
         boolean metAll =
-                seeds < SEEDS_FOR_EVERY_SITUATION || result.counts().missed(engine).isEmpty();
+                seeds < SEEDS_FOR_EVERY_SITUATION
+                        || stride > 1
+                        || result.counts().missed(engine).isEmpty();
         if (!metAll) System.out.println("never met: " + result.counts().missed(engine));
         return result.failures().isEmpty() && metAll;
     }

@@ -38,14 +38,20 @@ final class TrueKeyspaces {
     record Held(Bytes value, long lease, long created) {}
 
     /** A keyspace that is live, at a revision. */
-    record Space(int id, String name, long created, KeyspaceLimits limits, Map<Bytes, Held> keys) {
+    record Space(
+            int id,
+            String name,
+            long created,
+            Keyspace.Replication replication,
+            KeyspaceLimits limits,
+            Map<Bytes, Held> keys) {
 
         Space with(KeyspaceLimits now) {
-            return new Space(id, name, created, now, keys);
+            return new Space(id, name, created, replication, now, keys);
         }
 
         Space with(Map<Bytes, Held> now) {
-            return new Space(id, name, created, limits, now);
+            return new Space(id, name, created, replication, limits, now);
         }
 
         Usage usage() {
@@ -58,7 +64,7 @@ final class TrueKeyspaces {
 
         /** As a client is told. */
         Keyspace as(Keyspace.Stage stage) {
-            var replication = Keyspace.Replication.CONSENSUS;
+
             return new Keyspace(id, name, created, replication, limits, usage(), stage);
         }
     }
@@ -138,7 +144,15 @@ final class TrueKeyspaces {
     /** The group begins with a keyspace. */
     void found(Keyspace own) {
         ever.add(own.id());
-        is(0, new Space(own.id(), own.name(), own.createdRevision(), own.limits(), Map.of()));
+        is(
+                0,
+                new Space(
+                        own.id(),
+                        own.name(),
+                        own.createdRevision(),
+                        own.replication(),
+                        own.limits(),
+                        Map.of()));
     }
 
     /** Leaves out some numbers. */
@@ -274,7 +288,9 @@ final class TrueKeyspaces {
         boolean isTaken = now.values().stream().anyMatch(space -> space.name().equals(name));
         if (isTaken) return new Outcome.Refused(new Objection.KeyspaceExists(name));
         ever.add(++last);
-        return is(revision, new Space(last, name, revision, create.limits(), Map.of()));
+        return is(
+                revision,
+                new Space(last, name, revision, create.replication(), create.limits(), Map.of()));
     }
 
     private static KeyspaceLimits altered(KeyspaceLimits limits, KeyspaceLimits.Alteration by) {

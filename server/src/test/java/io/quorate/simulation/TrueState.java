@@ -142,11 +142,11 @@ final class TrueState {
             case Command.RevokeLease revoke ->
                     commands.cameTo(command, revoke(effect, revoke.lease()));
             case Command.CompareDigests _, Command.RaiseVersion _ -> {}
+            case Command.ChangeRing change -> keyspaces.directory().changed(change);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
             case Command.CreateKeyspace _,
                     Command.CreateHome _,
-                    Command.ChangeRing _,
                     Command.SetZones _,
                     Command.AlterKeyspace _,
                     Command.DeleteKeyspace _ ->

@@ -28,6 +28,12 @@ record World(
         trace.event(scheduler.nowNanos(), named, who, fingerprint, detail);
     }
 
+    /** The same for a ring, which has no history of its own. */
+    World of(GroupId ring) {
+        return new World(
+                ring, swarm, randomness, scheduler, trace, counts, invariants, ledger, recording);
+    }
+
     void saw(Situation situation) {
         counts.saw(situation);
     }

@@ -42,14 +42,14 @@ final class CausalOracle implements RingWatcher {
     /** A replica that does not know of its loss gives stale answers. */
     boolean hasSilentLoss;
 
-    private final RingCluster cluster;
+    private final RingView<?> cluster;
     private final Map<Bytes, List<TrueWrite>> byKey = new TreeMap<>();
     private final Map<Dot, TrueWrite> byDot = new TreeMap<>();
     private final Map<Bytes, TrueWrite> openDeletes = new TreeMap<>();
-    private final Map<RingNode, Map<Bytes, Row>> drafts = new LinkedHashMap<>();
-    private final Map<RingNode, Dots> clocks = new LinkedHashMap<>();
+    private final Map<RingMember, Map<Bytes, Row>> drafts = new LinkedHashMap<>();
+    private final Map<RingMember, Dots> clocks = new LinkedHashMap<>();
 
-    CausalOracle(RingCluster cluster) {
+    CausalOracle(RingView<?> cluster) {
         this.cluster = cluster;
         KEYS.forEach(key -> byKey.put(key, new ArrayList<>()));
     }
@@ -97,7 +97,7 @@ final class CausalOracle implements RingWatcher {
     }
 
     @Override
-    public void drafted(RingNode node, Bytes redo) {
+    public void drafted(RingMember node, Bytes redo) {
         Map<Bytes, Row> draft = drafts.computeIfAbsent(node, _ -> new TreeMap<>());
         EntryRows.of(
                 redo,
@@ -113,7 +113,7 @@ final class CausalOracle implements RingWatcher {
                 });
     }
 
-    private void name(RingNode coordinator, Bytes key, Sibling sibling) {
+    private void name(RingMember coordinator, Bytes key, Sibling sibling) {
         TrueWrite write =
                 sibling.isDelete()
                         ? openDeletes.remove(key)
@@ -136,7 +136,7 @@ final class CausalOracle implements RingWatcher {
     }
 
     @Override
-    public void forced(RingNode node, Bytes redo) {
+    public void forced(RingMember node, Bytes redo) {
         EntryRows.of(
                 redo,
                 (_, row) -> {
@@ -148,14 +148,14 @@ final class CausalOracle implements RingWatcher {
     }
 
     @Override
-    public void crashed(RingNode node) {
+    public void crashed(RingMember node) {
         byDot.values().removeIf(write -> !write.isForced && write.keepers.containsKey(node));
         drafts.remove(node);
         clocks.remove(node);
     }
 
     @Override
-    public void sent(RingNode from, Message message) {
+    public void sent(RingMember from, Message message) {
         switch (message) {
             case Message.Merge it -> numbers(it.row().siblings());
             case Message.KeepHint it -> numbers(it.row().siblings());
@@ -168,12 +168,12 @@ final class CausalOracle implements RingWatcher {
         }
     }
 
-    private static void requireForced(RingNode from, Dots told) {
+    private static void requireForced(RingMember from, Dots told) {
         assertTrue(from.clock().seen().covers(told), () -> from + " tells an unforced clock");
     }
 
     @Override
-    public void applied(RingNode node) {
+    public void applied(RingMember node) {
         Clock clock = node.clock();
         cluster.time.trace(() -> node + " has " + clock + KEYS.stream().map(node::row).toList());
         Dots before = clocks.put(node, clock.seen());
@@ -191,7 +191,7 @@ final class CausalOracle implements RingWatcher {
     private void close(TrueWrite write) {
         assertTrue(hasLosses(), () -> write + " is closed, and no disk was lost");
         write.isClosed = true;
-        for (RingNode replica : cluster.replicas()) {
+        for (RingMember replica : cluster.replicas()) {
             Dots held = replica.row(write.key).orElse(Row.NONE).dots();
             assertFalse(
                     write.isIn(held) && write.isSafe(),
@@ -199,7 +199,7 @@ final class CausalOracle implements RingWatcher {
         }
     }
 
-    private void judge(RingNode node, Bytes key, Row row, Clock clock) {
+    private void judge(RingMember node, Bytes key, Row row, Clock clock) {
         assertTrue(clock.seen().with(clock.strays()).covers(row.dots()), "a stray is not noted");
         BitSet live = numbers(row.values());
         Dots known = row.fill(clock.seen()).context();
@@ -221,7 +221,7 @@ final class CausalOracle implements RingWatcher {
     }
 
     /** Whether a replica's store has ever shown a write's effect. It shows only what is forced. */
-    boolean hasForced(RingNode replica, TrueWrite write) {
+    boolean hasForced(RingMember replica, TrueWrite write) {
         return write.shownBy.contains(replica)
                 || write.isIn(replica.clock().seen())
                 || superseded.get(write.number);
@@ -238,5 +238,25 @@ final class CausalOracle implements RingWatcher {
         assertTrue(
                 !write.past.intersects(values) && (mayLack || values.get(write.number)),
                 () -> promise + ": " + values + " after " + write);
+    }
+
+    /** All replicas have the same values, which reflect each write that an unharmed disk has. */
+    void requireConverged() {
+        for (Bytes key : KEYS) {
+            List<BitSet> values = distinctValues(key);
+            assertEquals(1, values.size(), () -> "the rows differ: " + values);
+            for (TrueWrite write : of(key)) {
+                if (write.isForced && write.isSafe())
+                    requireReflected(write, values.getFirst(), "in the end");
+            }
+        }
+    }
+
+    /** The values that the replicas have of a key, each set once. */
+    List<BitSet> distinctValues(Bytes key) {
+        return cluster.replicas().stream()
+                .map(replica -> numbers(replica.rows().row(key).values()))
+                .distinct()
+                .toList();
     }
 }

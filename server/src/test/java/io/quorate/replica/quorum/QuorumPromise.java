@@ -14,14 +14,14 @@ import java.util.List;
 /** What one read must show because its R meets the quorums of calls that had ended before it. */
 final class QuorumPromise {
 
-    private final RingCluster cluster;
+    private final RingView<?> cluster;
     private final CausalOracle oracle;
     private final int confirmedCopies;
     private final BitSet written = new BitSet();
     private final BitSet shown = new BitSet();
     private final BitSet gone = new BitSet();
 
-    QuorumPromise(RingCluster cluster, CausalOracle oracle, int r, Call.Repair repair) {
+    QuorumPromise(RingView<?> cluster, CausalOracle oracle, int r, Call.Repair repair) {
         this.cluster = cluster;
         this.oracle = oracle;
         int n = cluster.ring.settings().copies();
@@ -37,14 +37,15 @@ final class QuorumPromise {
      * At most N - W serving replicas lack a write that was done with W copies, also if an older
      * ring had these. So any read with R + W > N would meet it.
      */
-    static void requireOfEveryRead(RingCluster cluster, CausalOracle oracle) {
+    static void requireOfEveryRead(RingView<?> cluster, CausalOracle oracle) {
         if (oracle.hasSilentLoss || oracle.hasRot) return;
         int n = cluster.ring.settings().copies();
-        List<RingNode> serving = cluster.replicas().stream().filter(RingNode::serves).toList();
+        List<? extends RingMember> serving =
+                cluster.replicas().stream().filter(RingMember::serves).toList();
         for (TrueWrite write : oracle.writes) {
             if (write.copies == 0 || !write.isSafe()) continue;
             int lacking = 0;
-            for (RingNode replica : serving) if (!oracle.hasForced(replica, write)) lacking++;
+            for (RingMember replica : serving) if (!oracle.hasForced(replica, write)) lacking++;
             assertTrue(lacking <= n - write.copies, () -> "a read quorum can miss " + write);
         }
     }

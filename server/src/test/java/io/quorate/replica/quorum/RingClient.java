@@ -22,34 +22,48 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One session that makes random calls at random members, and checks every reply. */
 final class RingClient {
 
+    /**
+     * What a client does.
+     *
+     * @param pauseMillisMax of the long pause after one call of five
+     * @param members at which it calls
+     * @param quorum of all its calls; if empty, each has its own
+     */
+    record Load(
+            BooleanSupplier goesOn,
+            long pauseMillisMax,
+            List<NodeId> members,
+            OptionalInt quorum) {}
+
     /** A context, and the writes that the client knows it to supersede. */
     private record Context(Bytes sealed, BitSet writes) {}
 
-    private final RingCluster cluster;
+    private final RingView<?> cluster;
     private final Timeline time;
     private final CausalOracle oracle;
     private final Consumer<String> tally;
     private final int copies;
-    private final long endMillis;
+    private final Load load;
     private final Map<Bytes, Context> contexts = new TreeMap<>();
     private final BitSet written = new BitSet();
     private final BitSet read = new BitSet();
     private final BitSet gone = new BitSet();
     private Session session = Session.NONE;
 
-    RingClient(RingCluster cluster, CausalOracle oracle, Consumer<String> tally, long endMillis) {
+    RingClient(RingView<?> cluster, CausalOracle oracle, Consumer<String> tally, Load load) {
         this.cluster = cluster;
         this.time = cluster.time;
         this.oracle = oracle;
         this.tally = tally;
         this.copies = cluster.ring.settings().copies();
-        this.endMillis = endMillis;
+        this.load = load;
     }
 
     void beginSession() {
@@ -65,22 +79,25 @@ final class RingClient {
     }
 
     private void goOn() {
-        if (time.millis() < endMillis) time.within(time.oneIn(5) ? 2_500 : 10, this::act);
+        if (load.goesOn.getAsBoolean())
+            time.within(time.oneIn(5) ? load.pauseMillisMax : 10, this::act);
     }
 
     private void act() {
         Bytes key = time.any(CausalOracle.KEYS);
-        int quorum =
-                time.any(
-                        List.of(1, RingSettings.majority(copies), 1 + time.random.nextInt(copies)));
+        int quorum = load.quorum.orElseGet(this::anyQuorum);
         var terms =
                 new Call.Terms(OptionalInt.of(quorum), time.oneIn(2) ? 0 : 300_000_000, session);
         if (time.oneIn(2)) write(key, terms);
         else read(key, terms);
     }
 
+    private int anyQuorum() {
+        return time.any(List.of(1, RingSettings.majority(copies), 1 + time.random.nextInt(copies)));
+    }
+
     private void call(Call call, Consumer<Reply> judge) {
-        cluster.node(time.any(cluster.members))
+        cluster.node(time.any(load.members))
                 .call(
                         call,
                         reply -> {
@@ -142,7 +159,7 @@ final class RingClient {
         write.copies = receipt.replicas().size();
         assertTrue(write.copies + hints >= call.terms().quorum().orElseThrow(), "fewer than W");
         for (NodeId id : receipt.replicas()) {
-            RingNode replica = cluster.node(id);
+            RingMember replica = cluster.node(id);
             if (replica.losses > 0) continue;
             assertTrue(oracle.hasForced(replica, write), () -> id + " has not forced " + write);
             write.keepers.put(replica, 0);

@@ -18,12 +18,11 @@ import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowWriter;
 import io.quorate.replica.Arrival;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** Simulated nodes with one ring, the network between them, and the directory. */
-final class RingCluster {
+final class RingCluster extends RingView<RingNode> {
 
     /** Says which messages the network loses. */
     interface Loss {
@@ -31,12 +30,6 @@ final class RingCluster {
 
         boolean loses(RingNode from, RingNode to, Message message);
     }
-
-    final Timeline time;
-    final RingLimits limits;
-    final List<RingNode> nodes = new ArrayList<>();
-    final List<NodeId> members = new ArrayList<>();
-    Ring ring;
 
     /** The cluster version that nodes are told when they start. */
     int version = ClusterVersion.NEWEST;
@@ -53,8 +46,7 @@ final class RingCluster {
 
     /** The first nodes are the replicas. */
     RingCluster(Timeline time, int size, RingSettings settings, RingLimits limits) {
-        this.time = time;
-        this.limits = limits;
+        super(time, limits);
         for (int number = 1; number <= size; number++) members.add(new NodeId("n" + number));
         Bytes secret =
                 new RowWriter(Ring.SECRET_BYTES)
@@ -64,14 +56,6 @@ final class RingCluster {
         ring = Ring.found(settings, secret, members, Zones.NONE);
         for (NodeId member : members) nodes.add(new RingNode(this, member));
         nodes.forEach(RingNode::start);
-    }
-
-    RingNode node(NodeId id) {
-        return nodes.get(Integer.parseInt(id.name().substring(1)) - 1);
-    }
-
-    List<RingNode> replicas() {
-        return ring.replicas().stream().map(this::node).toList();
     }
 
     /** Each letter goes through its codec, and may overtake others. */

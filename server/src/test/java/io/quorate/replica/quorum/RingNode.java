@@ -5,18 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
-import io.quorate.core.causal.Row;
 import io.quorate.core.dynamo.Call;
-import io.quorate.core.dynamo.Clock;
-import io.quorate.core.dynamo.Condition;
-import io.quorate.core.dynamo.Ledger;
 import io.quorate.core.dynamo.Reply;
-import io.quorate.core.dynamo.RingLimits;
-import io.quorate.core.dynamo.RingStatus;
-import io.quorate.core.dynamo.Rows;
 import io.quorate.core.dynamo.Surroundings;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.Store;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.Failure;
 import io.quorate.replica.RingAnswer;
@@ -29,18 +23,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** One simulated machine, and what can befall it. */
-final class RingNode {
+final class RingNode extends RingMember {
 
-    private static final long FIRST_WALL_MILLIS = 1_798_000_000_000L;
-
-    final NodeId id;
     RingDisk disk = new RingDisk(new MemoryStore());
     Ring roster;
-    long wallAheadMillis;
     long turns;
-
-    /** How often it has lost data, or may have. */
-    int losses;
 
     boolean isPaused;
     boolean isJournalStalled;
@@ -51,13 +38,19 @@ final class RingNode {
     private Optional<RingProcess> process = Optional.empty();
 
     RingNode(RingCluster cluster, NodeId id) {
+        super(cluster, id);
         this.cluster = cluster;
-        this.id = id;
         this.roster = cluster.ring;
     }
 
-    long wallMillis() {
-        return FIRST_WALL_MILLIS + cluster.time.millis() + wallAheadMillis;
+    @Override
+    protected Store store() {
+        return disk.store;
+    }
+
+    @Override
+    protected Optional<QuorumResident> resident() {
+        return process.map(alive -> alive.resident);
     }
 
     void start() {
@@ -83,12 +76,11 @@ final class RingNode {
         start();
     }
 
-    /** Starts again on a disk that has less. That takes an operator a minute. */
+    /** Starts again on a disk that has less. */
     void restartOn(RingDisk other) {
         crash();
         disk = other;
-        losses++;
-        wallAheadMillis += 60_000;
+        lostData();
         start();
     }
 
@@ -132,7 +124,8 @@ final class RingNode {
         process.ifPresent(alive -> alive.post(arrival));
     }
 
-    void call(Call call, Consumer<Reply> then) {
+    @Override
+    protected void call(Call call, Consumer<Reply> then) {
         var answer =
                 new RingAnswer() {
                     @Override
@@ -154,39 +147,5 @@ final class RingNode {
 
     int openCalls() {
         return callers.size();
-    }
-
-    RingStatus status() {
-        return process.orElseThrow().resident.status();
-    }
-
-    boolean serves() {
-        return process.isPresent() && status().condition() == Condition.SERVING;
-    }
-
-    long count(RingStatus.Count what) {
-        return status().counts().get(what);
-    }
-
-    RingStore rows() {
-        return new RingStore(disk.store, RingLimits.defaults());
-    }
-
-    Clock clock() {
-        return rows().ledger().orElseGet(() -> Ledger.first(roster, id)).clock();
-    }
-
-    /** The stored row of a key, unless it is rotten. */
-    Optional<Row> row(Bytes key) {
-        try {
-            return Optional.of(rows().row(key));
-        } catch (Rows.Rotten rotten) {
-            return Optional.empty();
-        }
-    }
-
-    @Override
-    public String toString() {
-        return id.name();
     }
 }

@@ -134,7 +134,7 @@ final class RingProcess implements Durability, Outbox {
     }
 
     /** What the one entry of a persist completes. */
-    private static Optional<Bytes> redo(Effect.Persist persist, Pieces pieces) {
+    static Optional<Bytes> redo(Effect.Persist persist, Pieces pieces) {
         List<Entry> entries = new ArrayList<>();
         for (Durable record : persist.records()) {
             if (record instanceof Durable.Written written) entries.addAll(written.entries());

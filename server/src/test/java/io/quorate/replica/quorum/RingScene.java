@@ -76,7 +76,7 @@ abstract class RingScene {
         cluster.watcher =
                 new RingWatcher() {
                     @Override
-                    public void sent(RingNode from, Message message) {
+                    public void sent(RingMember from, Message message) {
                         if (kind.isInstance(message)) heard.add(kind.cast(message));
                     }
                 };

@@ -16,7 +16,6 @@ import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.dynamo.Session;
 
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -50,7 +49,7 @@ final class RingSimulation {
                         time,
                         copies + time.random.nextInt(3),
                         new RingSettings(copies, majority, majority, conflict),
-                        limits());
+                        limits(time, RingLimits.defaults()));
         cluster.forceMillis = time.any(List.of(1, 5, 40));
         for (RingNode node : cluster.nodes)
             node.wallAheadMillis = time.random.nextInt(-1, 2) * HOUR_MILLIS;
@@ -64,8 +63,7 @@ final class RingSimulation {
     }
 
     /** Each is sometimes so small that a run reaches it. */
-    private RingLimits limits() {
-        RingLimits usual = RingLimits.defaults();
+    static RingLimits limits(Timeline time, RingLimits usual) {
         return new RingLimits(
                 time.oneIn(2) ? 2 : usual.pageRows(),
                 time.oneIn(4) ? 400 : usual.pageBytes(),
@@ -92,17 +90,23 @@ final class RingSimulation {
     private long run() {
         time.trace(() -> cluster.ring.settings() + " " + cluster.limits);
         Consumer<String> count = what -> tally.merge(what, 1L, Long::sum);
+        var load =
+                new RingClient.Load(
+                        () -> time.millis() < FAULTY_MILLIS,
+                        2_500,
+                        cluster.members,
+                        OptionalInt.empty());
         for (int i = 0; i < CLIENTS; i++)
-            new RingClient(cluster, oracle, count, FAULTY_MILLIS).beginSession();
+            new RingClient(cluster, oracle, count, load).beginSession();
         var faults = new RingFaults(cluster, oracle, count);
         faults.goOn();
         passWhileQuorumsMeet(FAULTY_MILLIS);
         faults.heal();
         if (oracle.hasRot) uncoverRot();
         passWhileQuorumsMeet(CONVERGENCE_MILLIS);
-        CausalOracle.KEYS.forEach(this::requireConverged);
+        oracle.requireConverged();
         time.pass(REST_MILLIS);
-        CausalOracle.KEYS.forEach(this::requireConverged);
+        oracle.requireConverged();
         requireRest();
         return cluster.hash;
     }
@@ -119,18 +123,6 @@ final class RingSimulation {
             for (Bytes key : CausalOracle.KEYS) {
                 replica.call(new Call.Get(key, Call.Repair.BACKGROUND, alone), _ -> {});
             }
-        }
-    }
-
-    private void requireConverged(Bytes key) {
-        List<BitSet> values =
-                cluster.replicas().stream()
-                        .map(replica -> oracle.numbers(replica.rows().row(key).values()))
-                        .toList();
-        assertEquals(1, values.stream().distinct().count(), () -> "the rows differ: " + values);
-        for (TrueWrite write : oracle.of(key)) {
-            if (write.isForced && write.isSafe())
-                oracle.requireReflected(write, values.getFirst(), "in the end");
         }
     }
 

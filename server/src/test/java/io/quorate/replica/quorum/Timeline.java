@@ -2,10 +2,9 @@ package io.quorate.replica.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Comparator;
+import io.quorate.simulation.Scheduler;
+
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -16,37 +15,35 @@ final class Timeline {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long EVENTS_MAX = 500_000;
 
-    private record Event(long nanos, long order, Runnable work) {}
-
     final SplittableRandom random;
 
-    private final Queue<Event> events =
-            new PriorityQueue<>(
-                    Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
+    private final Scheduler scheduler;
     private final boolean traces = Boolean.getBoolean("quorum.trace");
-    private long nanos;
-    private long order;
 
     Timeline(long seed) {
-        random = new SplittableRandom(seed);
+        this(new Scheduler(), new SplittableRandom(seed));
+    }
+
+    Timeline(Scheduler scheduler, SplittableRandom random) {
+        this.scheduler = scheduler;
+        this.random = random;
     }
 
     long nanos() {
-        return nanos;
+        return scheduler.nowNanos();
     }
 
     long millis() {
-        return nanos / NANOS_PER_MILLI;
+        return nanos() / NANOS_PER_MILLI;
     }
 
     void at(long when, Runnable work) {
-        assertTrue(order < EVENTS_MAX, "the run does not come to rest");
-        events.add(new Event(when, order++, work));
+        scheduler.at(when, work);
     }
 
     /** At a random time within so many milliseconds. */
     void within(long millis, Runnable work) {
-        at(nanos + random.nextLong(millis * NANOS_PER_MILLI), work);
+        at(nanos() + random.nextLong(millis * NANOS_PER_MILLI), work);
     }
 
     void pass(long millis) {
@@ -65,15 +62,10 @@ final class Timeline {
 
     /** Runs until something holds, or for so many milliseconds. */
     boolean reaches(long millis, BooleanSupplier goal) {
-        long end = nanos + millis * NANOS_PER_MILLI;
+        long end = nanos() + millis * NANOS_PER_MILLI;
         while (!goal.getAsBoolean()) {
-            if (events.isEmpty() || events.element().nanos > end) {
-                nanos = end;
-                return false;
-            }
-            Event next = events.remove();
-            nanos = next.nanos;
-            next.work.run();
+            assertTrue(scheduler.happened() < EVENTS_MAX, "the run does not come to rest");
+            if (!scheduler.nextUntil(end)) return false;
         }
         return true;
     }

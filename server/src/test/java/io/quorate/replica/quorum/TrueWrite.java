@@ -25,9 +25,9 @@ final class TrueWrite {
     final BitSet ordered = new BitSet();
 
     /** Those that have forced it, each with the number of its losses before then. */
-    final Map<RingNode, Integer> keepers = new LinkedHashMap<>();
+    final Map<RingMember, Integer> keepers = new LinkedHashMap<>();
 
-    final Set<RingNode> shownBy = new LinkedHashSet<>();
+    final Set<RingMember> shownBy = new LinkedHashSet<>();
     Optional<Dot> dot = Optional.empty();
     boolean isForced;
     boolean isRefused;

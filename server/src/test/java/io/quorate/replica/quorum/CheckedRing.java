@@ -1,0 +1,200 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.dynamo.Message;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Recovered;
+import io.quorate.simulation.Scheduler;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The clients, the oracle and the checks of this package, for a ring that the simulator of whole
+ * clusters runs.
+ */
+public final class CheckedRing extends RingView<RingMember> {
+
+    /** Its entries fit the smallest batch of that simulator's journals. */
+    private static final int PAGE_BYTES_MAX = 2_000;
+
+    /** A run writes too little to reach the usual one. */
+    private static final int FLUSH_BYTES_MAX = 30_000;
+
+    private static final int CLIENTS = 3;
+    private static final long PAUSE_MILLIS_MAX = 500;
+
+    /** The oracle looks at all writes after each change of a store. */
+    private static final int WRITES_MAX = 200;
+
+    /** What one process has given to the journal, and the oracle does not know to be durable. */
+    private static final class Unsynced {
+        private final Queue<Effect.Persist> persists = new ArrayDeque<>();
+        private final Pieces drafted = new Pieces();
+        private final Pieces forced = new Pieces();
+    }
+
+    private final CausalOracle oracle = new CausalOracle(this);
+    private final Map<RingMember, Unsynced> unsynced = new LinkedHashMap<>();
+
+    public CheckedRing(Scheduler scheduler, SplittableRandom random, Ring ring) {
+        var time = new Timeline(scheduler, random);
+        RingLimits usual = RingLimits.defaults();
+        var small =
+                new RingLimits(
+                        usual.pageRows(),
+                        PAGE_BYTES_MAX,
+                        usual.gapsMax(),
+                        usual.changesBytesMax(),
+                        usual.hintBytesMax(),
+                        FLUSH_BYTES_MAX);
+        super(time, RingSimulation.limits(time, small));
+        this.ring = ring;
+    }
+
+    /** Adds the next node, from n1 on. */
+    public void add(RingMember node) {
+        nodes.add(node);
+    }
+
+    public Ring ring() {
+        return ring;
+    }
+
+    public RingLimits limits() {
+        return limits;
+    }
+
+    /** The directory has this ring now. What only a removed voter holds may be given up. */
+    public void update(Ring next, Collection<NodeId> voters) {
+        ring = next;
+        members.stream().filter(id -> !voters.contains(id)).forEach(id -> node(id).losses++);
+        members.clear();
+        members.addAll(voters);
+    }
+
+    /**
+     * Starts clients that call any voter.
+     *
+     * @param tally learns the kind of each reply
+     */
+    public void startClients(BooleanSupplier goesOn, Consumer<String> tally) {
+        var load =
+                new RingClient.Load(
+                        () -> goesOn.getAsBoolean() && oracle.writes.size() < WRITES_MAX,
+                        PAUSE_MILLIS_MAX,
+                        members,
+                        OptionalInt.empty());
+        for (int i = 0; i < CLIENTS; i++) new RingClient(this, oracle, tally, load).beginSession();
+    }
+
+    /** Starts a client of some nodes, and says whether it has both written and read a quorum. */
+    public BooleanSupplier probe(List<NodeId> at, int quorum, BooleanSupplier goesOn) {
+        Set<String> missing = new TreeSet<>(List.of("Done", "Found"));
+        var load =
+                new RingClient.Load(
+                        () -> goesOn.getAsBoolean() && !missing.isEmpty(),
+                        PAUSE_MILLIS_MAX,
+                        at,
+                        OptionalInt.of(quorum));
+        new RingClient(this, oracle, missing::remove, load).beginSession();
+        return missing::isEmpty;
+    }
+
+    /** A node gives records to its journal. */
+    public void submitted(RingMember node, Effect.Persist persist) {
+        Unsynced its = unsynced.get(node);
+        its.persists.add(persist);
+        RingProcess.redo(persist, its.drafted).ifPresent(redo -> oracle.drafted(node, redo));
+    }
+
+    /** Its records up to a ticket are durable. */
+    public void synced(RingMember node, long ticket) {
+        syncWhile(node, persist -> persist.ticket() <= ticket);
+    }
+
+    private void syncWhile(RingMember node, Predicate<Effect.Persist> isDurable) {
+        Unsynced its = unsynced.computeIfAbsent(node, _ -> new Unsynced());
+        while (!its.persists.isEmpty() && isDurable.test(its.persists.element())) {
+            RingProcess.redo(its.persists.remove(), its.forced)
+                    .ifPresent(redo -> oracle.forced(node, redo));
+        }
+    }
+
+    /** A process begins. Only now it shows which unsynced records the last one has left. */
+    public void recovered(RingMember node, Recovered found) {
+        long last =
+                Stream.concat(
+                                found.skipped().lastOfTerms().stream(),
+                                found.tail().stream().map(Entry::id))
+                        .mapToLong(LogId::index)
+                        .reduce(found.base().index(), Math::max);
+        syncWhile(node, persist -> index(persist) <= last);
+        unsynced.put(node, new Unsynced());
+        oracle.crashed(node);
+        if (found.hole().isPresent()) node.lostData();
+    }
+
+    private static long index(Effect.Persist persist) {
+        for (Durable record : persist.records()) {
+            if (record instanceof Durable.Written(List<Entry> entries))
+                return entries.getFirst().index();
+        }
+        throw new AssertionError("a ring writes no entry: " + persist);
+    }
+
+    /** A turn has changed a node's store. */
+    public void applied(RingMember node) {
+        oracle.applied(node);
+        QuorumPromise.requireOfEveryRead(this, oracle);
+    }
+
+    public void sent(RingMember from, Message message) {
+        oracle.sent(from, message);
+    }
+
+    /** Whether the ring is on its voters, and all replicas serve and have the same writes. */
+    public boolean hasSettled() {
+        return ring.hasFollowed(members)
+                && replicas().stream().allMatch(RingMember::serves)
+                && replicas().stream().allMatch(replica -> hasAllSafeWrites(replica.clock().seen()))
+                && CausalOracle.KEYS.stream()
+                        .allMatch(key -> oracle.distinctValues(key).size() == 1);
+    }
+
+    private boolean hasAllSafeWrites(Dots seen) {
+        return oracle.writes.stream()
+                .allMatch(write -> !write.isForced || !write.isSafe() || write.isIn(seen));
+    }
+
+    /** The settled replicas have lost no write, and none has reported a loss that it had not. */
+    public void requireConverged() {
+        oracle.requireConverged();
+        for (RingMember replica : replicas()) {
+            assertTrue(
+                    replica.losses > 0 || replica.count(RingStatus.Count.LOSSES) == 0,
+                    "a false alarm");
+        }
+    }
+}

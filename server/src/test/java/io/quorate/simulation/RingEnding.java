@@ -1,0 +1,92 @@
+package io.quorate.simulation;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.replica.quorum.CheckedRing;
+import io.quorate.replica.quorum.QuorumResident;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** What one ring must come to when the faults are over. */
+final class RingEnding {
+
+    private final SimulatedRing ring;
+    private final CheckedRing checks;
+    private final Cluster cluster;
+    private final Patience patience;
+
+    RingEnding(SimulatedRing ring, SimulatedGroup first, Cluster cluster) {
+        this.ring = ring;
+        this.cluster = cluster;
+        checks = ring.checks();
+        patience = new Patience(first, cluster);
+    }
+
+    private int majority() {
+        return RingSettings.majority(checks.ring().settings().copies());
+    }
+
+    /** While most replicas are healed and serve, the healed nodes read and write. */
+    void demandProgress(List<SimulatedHost> healed) {
+        if (!hasQuorum(healed)) return;
+        BooleanSupplier isDone = ring.probe(cluster, healed, majority(), () -> hasQuorum(healed));
+        until("a quorum that reads and writes", () -> isDone.getAsBoolean() || !hasQuorum(healed));
+        if (isDone.getAsBoolean()) ring.world().saw(Situation.RING_SERVED_IN_A_PARTITION);
+    }
+
+    private boolean hasQuorum(List<SimulatedHost> healed) {
+        long serving =
+                checks.ring().replicas().stream()
+                        .map(cluster::host)
+                        .filter(host -> healed.contains(host) && ring.node(host).serves())
+                        .count();
+        return !ring.hasEnded() && serving >= majority();
+    }
+
+    /** In a healed cluster the ring follows the voters, loses no write, and serves. */
+    void demandRest() {
+        until("callers whose calls end", ring::areCallersIdle);
+        until("equal replicas on the voters", () -> checks.hasSettled() || hasLostAllHolders());
+        if (ring.hasEnded() || !checks.hasSettled()) return;
+        checks.requireConverged();
+        List<SimulatedHost> replicas =
+                checks.ring().replicas().stream().map(cluster::host).toList();
+        int quorum = Math.min(majority(), replicas.size());
+        until("reads and writes", ring.probe(cluster, replicas, quorum, () -> !ring.hasEnded()));
+        int copies = checks.ring().settings().copies();
+        if (checks.ring().seats().size() > copies)
+            ring.world().saw(Situation.RING_FOLLOWED_A_REMOVAL);
+        if (replicas.size() < copies) ring.world().saw(Situation.RING_SHRANK);
+    }
+
+    /** Such a ring waits, because it would come back empty. */
+    private boolean hasLostAllHolders() {
+        Ring now = checks.ring();
+        return now.holders().stream()
+                .filter(holder -> !now.at(Ring.Stage.NEW).contains(holder))
+                .noneMatch(holder -> resident(cluster.host(holder)).isPresent());
+    }
+
+    private Optional<QuorumResident> resident(SimulatedHost host) {
+        return host.process().flatMap(process -> process.hosting().findRing(ring.id()));
+    }
+
+    private void until(String what, BooleanSupplier isSo) {
+        try {
+            patience.until(
+                    what + " in ring " + ring.id(), () -> ring.hasEnded() || isSo.getAsBoolean());
+        } catch (InvariantViolation broken) {
+            throw new InvariantViolation(broken.getMessage() + statuses(), broken);
+        }
+    }
+
+    private String statuses() {
+        var lines = new StringBuilder("\nring " + ring.id() + " is at " + checks.ring());
+        for (SimulatedHost host : cluster.hosts())
+            resident(host).ifPresent(its -> lines.append("\n" + host.id() + " " + its.status()));
+        return lines.toString();
+    }
+}
