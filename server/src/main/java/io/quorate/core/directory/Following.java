@@ -7,6 +7,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Target;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,11 +24,13 @@ public final class Following {
     private Following() {}
 
     /**
-     * The next change of a group; empty if none is needed or possible.
+     * The changes that a group could take next, the best first; none if it needs none. An engine
+     * may refuse one and take a later one: a group with dead voters may have to remove them before
+     * it can add anybody.
      *
      * @param cluster a committed membership of group 1
      */
-    public static Optional<MembershipChange> next(Members group, Members cluster) {
+    public static List<MembershipChange> steps(Members group, Members cluster) {
         Target target = group.target();
         var added = new TreeMap<NodeId, String>();
         var promoted = new TreeSet<NodeId>();
@@ -48,7 +51,7 @@ public final class Following {
                         new MembershipChange.Remove(removed),
                         new MembershipChange.Readdress(moved))
                 .filter(change -> change.from(group) instanceof MembershipChange.Aim.At)
-                .findFirst();
+                .toList();
     }
 
     /**

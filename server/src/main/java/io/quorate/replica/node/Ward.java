@@ -33,6 +33,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     private final Mailboxes mailboxes;
     private int openRequests;
     private int heirs;
+    private int refusedSteps;
     private long earlierCommit = Long.MAX_VALUE;
     private Members followed = Members.NONE;
     private Members following = Members.NONE;
@@ -53,13 +54,16 @@ final class Ward implements ChangeAnswer, WriteAnswer {
         return openRequests > 0;
     }
 
-    /** Takes the next step towards the cluster's members, if there is one. */
+    /**
+     * Takes the next step towards the cluster's members, if there is one. Steps that the group
+     * refuses give way to the others in turn.
+     */
     void follow(Members cluster) {
         Members own = engine.bearings().members();
         if (cluster.equals(followed) && own.equals(following)) return;
-        Optional<MembershipChange> step = Following.next(own, cluster);
-        if (step.isPresent()) {
-            ask(new Arrival.Change(step.get(), this));
+        List<MembershipChange> steps = Following.steps(own, cluster);
+        if (!steps.isEmpty()) {
+            ask(new Arrival.Change(steps.get(Math.floorMod(refusedSteps, steps.size())), this));
         } else {
             followed = cluster;
             following = own;
@@ -112,6 +116,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     @Override
     public void done(Standing standing, Optional<NodeId> leader) {
         openRequests--;
+        refusedSteps = 0;
     }
 
     @Override
@@ -123,5 +128,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     @Override
     public void failed(Failure failure) {
         openRequests--;
+        if (failure instanceof Failure.WouldLoseQuorum
+                || failure instanceof Failure.WouldLoseSoundMajority) refusedSteps++;
     }
 }

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,7 +29,8 @@ final class FollowingMembersTest {
     }
 
     private static Members followed(Members group, Members cluster) {
-        return Following.next(group, cluster)
+        return Following.steps(group, cluster).stream()
+                .findFirst()
                 .map(step -> followed(after(group, step), cluster))
                 .orElse(group);
     }
@@ -57,8 +57,8 @@ final class FollowingMembersTest {
     @Test
     void aLeaderThatKnowsAnOldClusterTakesNothingBack() {
         Members group = after(FIRST, new MembershipChange.Replace(N2, N3, "a:3"));
-        assertEquals(Optional.empty(), Following.next(group, FIRST));
-        assertEquals(Optional.empty(), Following.next(group, Members.NONE));
+        assertEquals(List.of(), Following.steps(group, FIRST));
+        assertEquals(List.of(), Following.steps(group, Members.NONE));
     }
 
     @Test

@@ -21,6 +21,8 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Target;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.Founding;
 import io.quorate.core.state.KeyValueMachine;
@@ -79,7 +81,10 @@ final class StewardTest {
                     asked.add(id.value() + " to " + transfer.to().orElseThrow());
                     leader = transfer.to();
                 }
-                if (next instanceof Arrival.Request request)
+                if (next instanceof Arrival.Change change) {
+                    asked.add(change.change().getClass().getSimpleName());
+                    change.refuse(new Failure.WouldLoseQuorum());
+                } else if (next instanceof Arrival.Request request)
                     request.refuse(new Failure.OutcomeUnknown("not told"));
             }
         }
@@ -219,6 +224,17 @@ final class StewardTest {
         group.leader = Optional.of(N1);
         run(1);
         assertEquals(ClusterVersion.NEWEST, group.state.clusterVersion());
+    }
+
+    @Test
+    void aStepThatAGroupRefusesGivesWayToTheNext() {
+        create("a");
+        var replace = new MembershipChange.Replace(N3, new NodeId("n4"), "");
+        Target target = ((MembershipChange.Aim.At) replace.from(MEMBERS)).target();
+        Members cluster = MEMBERS.towards(target).settled();
+        first.state.apply(List.of(cluster.entry(1, first.state.applied().index() + 1)));
+        run(1);
+        assertEquals(List.of("AddLearners", "Remove", "AddLearners"), asked.subList(0, 3));
     }
 
     @Test
