@@ -5,6 +5,7 @@ import io.quorate.adapter.file.FileStates;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.directory.Home;
@@ -20,6 +21,7 @@ import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalNewer;
+import io.quorate.replica.quorum.RingStore;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateKind;
@@ -49,6 +51,7 @@ final class Restoration {
     /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
     private static final Bytes MADE_OF_IT = Bytes.utf8("revisions and ids begin anew");
 
+    private final NodeId self;
     private final Path dataDir;
     private final JournalLimits journalLimits;
     private final RocksLimits storeLimits;
@@ -59,6 +62,7 @@ final class Restoration {
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
     private Restoration(KvdConfig config, SavedState saved, long clusterId) {
+        this.self = config.id();
         this.dataDir = config.node().dataDir();
         this.journalLimits = Storage.journalLimits(config);
         this.storeLimits = Storage.storeLimits(config);
@@ -124,7 +128,7 @@ final class Restoration {
             for (Home home : homes) {
                 Optional<Manifest> part = saved.next();
                 if (part.isEmpty()) delete(home, first, shelf);
-                else if (home.ring().isPresent()) restoreRing(home.group(), part.get());
+                else if (home.ring().isPresent()) restoreRing(home, part.get());
                 else restore(home, part.get());
             }
             saved.requireEnd();
@@ -149,10 +153,12 @@ final class Restoration {
     }
 
     /** Each member gets the saved replica's rows. The new replicas then take new seats. */
-    private void restoreRing(GroupId ring, Manifest part) throws IOException {
+    private void restoreRing(Home home, Manifest part) throws IOException {
+        GroupId ring = home.group();
         try (StateShelf shelf = shelf(Roster.states(dataDir, ring), StateKind.RING)) {
             saved.putOn(shelf, part);
-            if (!shelf.flush()) throw noRoom();
+            if (!RingStore.restore(shelf.live(), home.ring().orElseThrow(), self) || !shelf.flush())
+                throw noRoom();
             if (shelf.durableApplied().index() > 0) bases.put(ring, shelf.durableApplied());
         }
     }

@@ -54,8 +54,9 @@ final class Comparing {
     Report own(NodeId to) {
         Ledger shown = site.draft.shown();
         Clock clock = site.isSound() ? shown.clock() : Clock.NONE;
+        boolean leavesIncomplete = site.is(Condition.LEAVING) && !shown.hasJoined(site.self);
         return new Report(
-                site.condition(),
+                leavesIncomplete ? Condition.JOINING : site.condition(),
                 clock.seen(),
                 clock.unlisted(),
                 shown.totals().digest(),

@@ -2,7 +2,6 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dots;
-import io.quorate.core.causal.Ring;
 
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +26,7 @@ final class Joining {
     private final Set<NodeId> differing = new TreeSet<>();
 
     private Optional<Walk> walk = Optional.empty();
+    private boolean hasWalkedACompletePeer;
 
     Joining(Site site, Merging merging, Comparing comparing) {
         this.site = site;
@@ -38,8 +38,9 @@ final class Joining {
         return walk.isPresent();
     }
 
-    boolean hasWalkedAnOldHolder() {
-        return !site.ring().at(Ring.Stage.NEW).containsAll(walked);
+    /** Whether it has the rows of a replica that served: its own, or those of a peer. */
+    boolean hasData() {
+        return site.is(Condition.SERVING) || hasWalkedACompletePeer;
     }
 
     /** Stops serving, because acknowledged writes may be gone. */
@@ -49,6 +50,7 @@ final class Joining {
         site.draft.change(isDamaged ? ledger : ledger.with(new Ledger.Standing.Incomplete()));
         if (site.is(Condition.OUTSIDE)) return;
         walked.clear();
+        hasWalkedACompletePeer = false;
         walk.ifPresent(Walk::giveUp);
         site.count(RingStatus.Count.LOSSES);
         site.note("serves nothing until it has merged the other replicas, because " + evidence);
@@ -80,7 +82,19 @@ final class Joining {
                 site.peers().stream()
                         .filter(peer -> needs(peer) && comparing.of(peer).isPresent())
                         .findFirst()
-                        .map(peer -> new Walk(site, merging, peer, end -> ended(peer, end)));
+                        .map(this::walk);
+    }
+
+    private Walk walk(NodeId peer) {
+        boolean isComplete = comparing.all(List.of(peer), Report::isComplete);
+        return new Walk(
+                site,
+                merging,
+                peer,
+                end -> {
+                    hasWalkedACompletePeer |= isComplete && end == Walk.End.COMPLETE;
+                    ended(peer, end);
+                });
     }
 
     private boolean isJoining() {

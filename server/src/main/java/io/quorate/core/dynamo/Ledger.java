@@ -38,8 +38,32 @@ public record Ledger(Ring ring, Standing standing, Clock clock, Totals totals, B
         if (seat.isEmpty()) return Condition.OUTSIDE;
         if (standing instanceof Standing.Damaged) return Condition.DAMAGED;
         if (!ring.stage(seat.getAsInt()).isReplica()) return Condition.LEAVING;
-        boolean hasJoined = standing.equals(new Standing.Joined(seat.getAsInt()));
-        return hasJoined ? Condition.SERVING : Condition.JOINING;
+        return hasJoined(self) ? Condition.SERVING : Condition.JOINING;
+    }
+
+    /** Whether a holder has served in its seat, and has lost nothing since. */
+    boolean hasJoined(NodeId self) {
+        return ring.seatOf(self).stream()
+                .anyMatch(seat -> standing.equals(new Standing.Joined(seat)));
+    }
+
+    /** That of a store from a backup. Its rows are all that the restored ring has. */
+    public Ledger restored(Ring restored) {
+        boolean isDamaged = standing instanceof Standing.Damaged;
+        return with(restored).with(isDamaged ? standing : new Standing.Joined(Dot.SEATS_MAX));
+    }
+
+    /**
+     * Under a later ring. The first replicas after a restore all begin with the rows of the backup,
+     * so they serve at once, like founders. Any later one may have missed writes.
+     */
+    Ledger under(Ring next, NodeId self) {
+        int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);
+        boolean isFounder =
+                ring.holders().isEmpty()
+                        && standing instanceof Standing.Joined
+                        && seat < ring.seats().size() + ring.settings().copies();
+        return with(next).with(isFounder ? new Standing.Joined(seat) : standing);
     }
 
     Ledger with(Ring next) {

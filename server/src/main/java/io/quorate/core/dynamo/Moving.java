@@ -42,11 +42,12 @@ final class Moving {
                 && comparing.all(List.of(leaver), its -> seen.covers(its.seen()));
     }
 
-    /** A newcomer that has nothing gives nobody up: the keyspace would come back empty. */
+    /**
+     * A replica without the data gives nobody up: the keyspace would come back empty. Only the
+     * operator may decide that.
+     */
     private boolean isGivenUp(NodeId leaver) {
-        boolean hasRows =
-                site.ring().stage(site.seat()) == Ring.Stage.FULL || joining.hasWalkedAnOldHolder();
-        return hasRows && comparing.silentBeats(leaver) >= SILENT_BEATS_MAX;
+        return joining.hasData() && comparing.silentBeats(leaver) >= SILENT_BEATS_MAX;
     }
 
     private void propose(RingChange change) {

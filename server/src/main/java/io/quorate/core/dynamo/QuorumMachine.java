@@ -128,7 +128,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
 
     private void adopt(Ring ring) {
         if (!ring.follows(site.ring())) return;
-        site.draft.change(site.draft.ledger().with(ring));
+        site.draft.change(site.draft.ledger().under(ring, site.self));
         site.note("the ring is at " + ring);
         comparing.ringChanged();
     }

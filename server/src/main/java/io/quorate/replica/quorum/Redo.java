@@ -137,6 +137,16 @@ final class Redo {
         set(batch, Family.META, Layout.APPLIED, Layout.number(index));
     }
 
+    /** Adds a ledger and its ring to a batch, without an entry. */
+    static void set(StoreBatch batch, Ledger ledger) {
+        var figures = new RowWriter(USUAL_BYTES);
+        LedgerCodec.write(figures, ledger);
+        set(batch, Family.META, Layout.LEDGER, figures.done());
+        var ring = new RowWriter(USUAL_BYTES);
+        RingCodec.write(ring, ledger.ring());
+        set(batch, Family.META, Layout.RING, ring.done());
+    }
+
     private static void set(StoreBatch batch, Family family, Bytes place, Bytes value) {
         batch.put(family, place, value, Layout.checksum(place, value), Bytes.EMPTY);
     }

@@ -2,8 +2,10 @@ package io.quorate.replica.quorum;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
@@ -18,6 +20,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
@@ -51,6 +54,21 @@ public final class RingStore implements Rows {
     /** The last entry that it would have after a crash. May read the disk. */
     public static LogId durable(Store store) {
         return entry(store.durable(Family.META, Layout.APPLIED));
+    }
+
+    /**
+     * Marks a store from a backup as the beginning of a restored ring.
+     *
+     * @return false if the store cannot take that now
+     */
+    public static boolean restore(Store store, Ring restored, NodeId self) {
+        Ledger saved =
+                new RingStore(store, RingLimits.defaults())
+                        .ledger()
+                        .orElseGet(() -> Ledger.first(restored, self));
+        StoreBatch batch = store.batch();
+        Redo.set(batch, saved.restored(restored));
+        return store.write(batch);
     }
 
     private static LogId entry(Optional<Bytes> stored) {

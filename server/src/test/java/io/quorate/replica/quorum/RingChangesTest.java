@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.Reply;
@@ -116,6 +117,88 @@ class RingChangesTest extends RingScene {
         RingNode added = cluster.replace(c);
         assertAllComeTo("milk");
         assertEquals(3, done(tryPut(added, 3, "tea")).replicas().size());
+    }
+
+    @Test
+    void aLeaverThatNeverGotTheRowsDoesNotStandInForTheirHolder() {
+        RingNode last = removeTheOnlyHolderAndItsSuccessor();
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(last, 1));
+        a.start();
+        assertAllComeTo("milk");
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+    }
+
+    @Test
+    void theOperatorCanGiveUpTheOnlyHolder() {
+        RingNode last = removeTheOnlyHolderAndItsSuccessor();
+        cluster.propose(new RingChange.Left(cluster.ring.seatOf(a.id).orElseThrow()));
+        settle();
+        assertEquals(List.of(), get(last, 1));
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+    }
+
+    private RingNode removeTheOnlyHolderAndItsSuccessor() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
+        put(a, 1, "milk");
+        a.crash();
+        remove(a);
+        remove(cluster.replicas().getFirst());
+        return cluster.replicas().getFirst();
+    }
+
+    private void remove(RingNode node) {
+        cluster.members.remove(node.id);
+        cluster.announce();
+        settle();
+    }
+
+    @Test
+    void aReplicaThatHasLostItsRowsGivesNobodyUp() {
+        begin(3, new RingSettings(2, 1, 2, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        put(a, 2, "milk");
+        a.crash();
+        b.tearJournal(30);
+        remove(a);
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(b, 1));
+        a.start();
+        assertAllComeTo("milk");
+    }
+
+    @Test
+    void aRestoredRingServesWithoutOneOfItsMembers() {
+        put(a, 3, "milk");
+        restore(a, b);
+        assertEquals(List.of("milk"), get(b, 2));
+        remove(c);
+        assertTrue(cluster.ring.hasFollowed(cluster.members));
+    }
+
+    @Test
+    void aRestoredMemberThatGetsALaterSeatDoesNotServeTheBackupAgain() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
+        Bytes milk = put(a, 1, "milk");
+        restore(a, b, c);
+        RingNode holder = cluster.replicas().getFirst();
+        put(holder, 1, "tea", milk);
+        holder.crash();
+        remove(holder);
+        assertRefused(Reply.Reason.TOO_FEW_REPLICAS, tryGet(cluster.replicas().getFirst(), 1));
+        holder.start();
+        assertAllComeTo("tea");
+    }
+
+    /** Ends all nodes, and starts some of them on a backup of a. */
+    private void restore(RingNode... started) {
+        settle();
+        a.disk.store.flush();
+        RingDisk backup = a.disk.copy();
+        cluster.nodes.forEach(RingNode::crash);
+        cluster.ring = cluster.ring.restored();
+        for (RingNode node : started) {
+            node.roster = cluster.ring;
+            node.restartOn(backup.restored(cluster.ring, node.id));
+        }
+        settle();
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.quorate.replica.quorum;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Hole;
@@ -36,6 +38,15 @@ final class RingDisk {
         copy.lastIndex = lastIndex;
         copy.hasHole = hasHole;
         return copy;
+    }
+
+    /** The disk of a node that is restored from this one's flushed store. */
+    RingDisk restored(Ring ring, NodeId node) {
+        var restored = new RingDisk(store.reopened());
+        assertTrue(RingStore.restore(restored.store, ring, node));
+        restored.store.flush();
+        restored.lastIndex = RingStore.applied(restored.store).index();
+        return restored;
     }
 
     void force(Durable record) {

@@ -1,6 +1,8 @@
 package io.quorate.replica.quorum;
 
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.placement.Zones;
 import io.quorate.core.store.MemoryStore;
 
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ final class RingFaults {
     private final Consumer<String> tally;
     private final List<Kind> kinds = new ArrayList<>(List.of(Kind.PARTITION));
     private final List<RingNode> destroyed = new ArrayList<>();
+    private boolean hasHarmedADisk;
     private boolean isHealed;
 
     RingFaults(RingCluster cluster, CausalOracle oracle, Consumer<String> tally) {
@@ -71,6 +74,7 @@ final class RingFaults {
     private void strike(Kind kind, RingNode node) {
         tally.accept(kind.name());
         time.trace(() -> "fault " + kind + " " + node);
+        hasHarmedADisk |= kind.compareTo(Kind.REPLACED_MEMBER) > 0;
         switch (kind) {
             case CRASH -> node.crash();
             case PARTITION -> cluster.cutOff(node, time.any(cluster.nodes));
@@ -137,5 +141,17 @@ final class RingFaults {
         cluster.networkMillis = 2;
         cluster.hasDirectory = true;
         cluster.nodes.forEach(this::mend);
+        if (hasHarmedADisk) giveUpTheDestroyed();
+    }
+
+    /** Replicas that have lost rows wait for a removed holder until the operator gives it up. */
+    private void giveUpTheDestroyed() {
+        cluster.ring = cluster.ring.after(new RingChange.Follow(), cluster.members, Zones.NONE);
+        cluster.announce();
+        for (RingNode node : destroyed) {
+            cluster.ring
+                    .seatOf(node.id)
+                    .ifPresent(seat -> cluster.propose(new RingChange.Left(seat)));
+        }
     }
 }
