@@ -34,11 +34,14 @@ final class Backup {
     private final List<String> endpoints;
     private final Unconfirmed unconfirmed;
     private final SortedMap<Integer, SavedSnapshot> saved = new TreeMap<>();
+
+    private final List<Roll.Said> members = new ArrayList<>();
+
     private boolean isUpToDate = true;
 
     Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed) {
         this.client = client;
-        this.endpoints = new ArrayList<>(endpoints);
+        this.endpoints = endpoints;
         this.unconfirmed = unconfirmed;
     }
 
@@ -70,13 +73,13 @@ final class Backup {
 
     private BackupPart writeFirst(OutputStream out) throws IOException {
         KvClient first = client.inGroup(Groups.FIRST);
-        MemberStatus asked = status(first);
-        OptionalLong acknowledged =
-                asked.leader().isEmpty() ? OptionalLong.empty() : acknowledged("default");
-        try (HeldSnapshot held = HeldSnapshot.take(first, asked, acknowledged)) {
+        Roll roll = Roll.require(first, endpoints);
+        members.addAll(roll.members());
+        MemberStatus asked = roll.statuses().getFirst();
+        boolean isLed = roll.statuses().stream().anyMatch(status -> !status.leader().isEmpty());
+        OptionalLong acknowledged = isLed ? acknowledged(first, "default") : OptionalLong.empty();
+        try (HeldSnapshot held = new GroupBackup(first, "default", asked).take(acknowledged)) {
             judge(held);
-            // This member is up, and knows all groups that it has named.
-            endpoints.addFirst(held.address());
             BackupFile.writeHead(out, held.part().otherGroups().keySet());
             saved.put(Groups.FIRST, held.writeTo(out));
             return held.part();
@@ -93,26 +96,21 @@ final class Backup {
         KvClient group = client.inGroup(number);
         try {
             if (first.rings().contains(number)) {
-                List<String> members = ClusterView.addresses(client, endpoints);
-                return Optional.of(new RingBackup(client, number, keyspace).take(members));
+                return Optional.of(new RingBackup(group, keyspace).take(members));
             }
             boolean mayBeLed = isUpToDate || !status(group).leader().isEmpty();
-            OptionalLong acknowledged = mayBeLed ? acknowledged(keyspace) : OptionalLong.empty();
-            MemberStatus asked = status(group);
-            if (acknowledged.isEmpty() && asked.appliedIndex() == 0) throw onlyInTheLog(keyspace);
-            return Optional.of(HeldSnapshot.take(group, asked, acknowledged));
+            OptionalLong acknowledged =
+                    mayBeLed ? acknowledged(group, keyspace) : OptionalLong.empty();
+            return Optional.of(new GroupBackup(group, keyspace, status(group)).take(acknowledged));
         } catch (KvException failed) {
             if (hasEnded(failed)) return Optional.empty();
             throw failed;
         }
     }
 
-    /** An empty state would pass for the keyspace, although the member's log may have all keys. */
-    private static IOException onlyInTheLog(String keyspace) {
-        return new IOException(
-                "without a majority, the member cannot apply the log of the keyspace '"
-                        + keyspace
-                        + "': bring a majority back, or use 'kvd --sole-survivor' first");
+    /** Whether no other member can help: the keyspace was deleted, or the command was ended. */
+    static boolean isFinal(KvException why) {
+        return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }
 
     private static boolean hasEnded(KvException why) {
@@ -124,22 +122,26 @@ final class Backup {
         if (!isUpToDate && unconfirmed == Unconfirmed.REFUSE) throw new NotUpToDate();
     }
 
-    /** The status of the first endpoint that answers. */
+    /** The status of the first member that answers for a group. */
     private MemberStatus status(KvClient group) {
-        for (int i = 0; ; i++) {
+        List<KvException> failures = new ArrayList<>();
+        for (Roll.Said member : members) {
             try {
-                return HeldSnapshot.await(group.statusAsync(endpoints.get(i)));
+                return HeldSnapshot.await(member.through(group).statusAsync(member.address()));
             } catch (KvException down) {
-                if (hasEnded(down) || i == endpoints.size() - 1) throw down;
+                if (isFinal(down)) throw down;
+                failures.add(down);
             }
         }
+        throw failures.getFirst();
     }
 
     /** A revision that includes all acknowledged writes; empty if no majority confirms one. */
-    private OptionalLong acknowledged(String keyspace) {
+    private static OptionalLong acknowledged(KvClient group, String keyspace) {
         try {
-            return OptionalLong.of(Health.confirmedRevision(client, keyspace));
+            return OptionalLong.of(Health.confirmedRevision(group, keyspace));
         } catch (KvException noMajority) {
+            if (isFinal(noMajority)) throw noMajority;
             return OptionalLong.empty();
         }
     }

@@ -11,10 +11,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -101,24 +97,12 @@ final class CompactCommand extends InKeyspace {
         return false;
     }
 
+    /** Members that are down do not count. */
     private boolean isRemoved(KvClient client, long floor) {
-        try {
-            List<CompletableFuture<MemberStatus>> asked = new ArrayList<>();
-            for (var peer : ClusterView.ask(client, globals().endpoints()).best().members()) {
-                String address = peer.clientAddress();
-                if (!address.isEmpty()) asked.add(client.statusAsync(address));
-            }
-            return asked.stream().allMatch(each -> isRemovedOrDown(each, floor));
-        } catch (KvException nobodyAnswers) {
-            return false;
-        }
-    }
-
-    private static boolean isRemovedOrDown(CompletableFuture<MemberStatus> asked, long floor) {
-        try {
-            return asked.join().removedRevision() >= floor;
-        } catch (CompletionException isDown) {
-            return true;
-        }
+        Roll roll = Roll.call(client, globals().endpoints());
+        return roll.anyAnswered()
+                && roll.statuses().stream()
+                        .filter(status -> status.role() != MemberStatus.Role.OUTSIDER)
+                        .allMatch(status -> status.removedRevision() >= floor);
     }
 }

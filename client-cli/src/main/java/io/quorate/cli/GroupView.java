@@ -29,7 +29,8 @@ record GroupView(SortedMap<String, GroupStatus> byMember) {
                         .filter(one -> one.status().isPresent())
                         .map(
                                 one ->
-                                        client.groups()
+                                        one.through(client)
+                                                .groups()
                                                 .listAsync(one.address())
                                                 .handle((list, _) -> Optional.ofNullable(list)))
                         .toList();

@@ -3,50 +3,26 @@ package io.quorate.cli;
 import io.quorate.cli.SavedSnapshot.SavedFile;
 import io.quorate.client.BackupPart;
 import io.quorate.client.Bytes;
-import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
-import io.quorate.client.MemberStatus;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
  * A snapshot of one group that a member holds for kvctl.
  *
- * @param address the member's
  * @param isUpToDate whether it has all writes that were acknowledged before
  */
-record HeldSnapshot(String address, MemberSnapshots member, BackupPart part, boolean isUpToDate)
+record HeldSnapshot(MemberSnapshots member, BackupPart part, boolean isUpToDate)
         implements AutoCloseable {
 
     private static final int READS_AT_ONCE = 4;
-
-    /**
-     * Takes it at the leader or, if no majority is up, at the member that was asked.
-     *
-     * @param acknowledged a revision that a majority has confirmed
-     */
-    static HeldSnapshot take(KvClient group, MemberStatus asked, OptionalLong acknowledged) {
-        String address =
-                asked.members().stream()
-                        .filter(member -> member.id().equals(asked.leader()))
-                        .map(MemberStatus.Peer::clientAddress)
-                        .filter(known -> !known.isEmpty() && acknowledged.isPresent())
-                        .findFirst()
-                        .orElse(asked.address());
-        MemberSnapshots member = group.snapshotsOf(address);
-        BackupPart part = await(member.takePart());
-        boolean isUpToDate =
-                acknowledged.isPresent() && part.header().revision() >= acknowledged.getAsLong();
-        return new HeldSnapshot(address, member, part, isUpToDate);
-    }
 
     private byte[] manifest() {
         return part.snapshot().manifest().toArray();

@@ -1,7 +1,6 @@
 package io.quorate.cli;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.Header;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
@@ -11,10 +10,10 @@ import io.quorate.client.RangeQuery;
 import io.quorate.client.Ring;
 import io.quorate.client.Session;
 import io.quorate.client.Token;
-import io.quorate.client.Transport;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -32,40 +31,42 @@ final class RingBackup {
     private static final long PAUSE_NANOS = 100_000_000;
     private static final RangeQuery ALL = RangeQuery.prefix(Bytes.EMPTY).keysOnly();
 
-    private final KvClient client;
-    private final int number;
+    private final KvClient group;
     private final String keyspace;
 
-    RingBackup(KvClient client, int number, String keyspace) {
-        this.client = client;
-        this.number = number;
+    /**
+     * @param group a client of the keyspace's ring
+     */
+    RingBackup(KvClient group, String keyspace) {
+        this.group = group;
         this.keyspace = keyspace;
     }
 
     /**
-     * @param addresses of the members
-     * @throws IOException if no replica serves at any of them
+     * @throws IOException if none of the members is a serving replica
      */
-    HeldSnapshot take(List<String> addresses) throws IOException {
-        Ring ring =
-                client.inGroup(number)
-                        .keyspaces()
-                        .describe(keyspace)
-                        .keyspace()
-                        .ring()
-                        .orElseThrow();
-        Optional<String> complete = acknowledged(ring).flatMap(all -> replicaWith(all, addresses));
-        String address =
-                complete.or(() -> replicaWith(Token.NONE, addresses))
+    HeldSnapshot take(List<Roll.Said> members) throws IOException {
+        Ring ring = group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
+        List<MemberSnapshots> candidates =
+                members.stream()
+                        .sorted(
+                                Comparator.comparing((Roll.Said one) -> one.status().isEmpty())
+                                        .thenComparing(one -> !ring.replicas().contains(one.id())))
+                        .map(one -> one.through(group).snapshotsOf(one.address()))
+                        .toList();
+        Optional<MemberSnapshots> complete =
+                acknowledged(ring).flatMap(all -> replicaWith(all, candidates));
+        MemberSnapshots member =
+                complete.or(() -> replicaWith(Token.NONE, candidates))
                         .orElseThrow(
                                 () ->
                                         new IOException(
                                                 "no replica of keyspace '"
                                                         + keyspace
-                                                        + "' answers"));
-        MemberSnapshots member = client.inGroup(number).snapshotsOf(address);
+                                                        + "' answers; it is on "
+                                                        + String.join(", ", ring.replicas())));
         return new HeldSnapshot(
-                address, member, HeldSnapshot.await(member.takePart()), complete.isPresent());
+                member, HeldSnapshot.await(member.takePart()), complete.isPresent());
     }
 
     /**
@@ -78,44 +79,34 @@ final class RingBackup {
     }
 
     private Optional<Token> readAll(int r) {
-        Session session = reading(r, client).session();
+        var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
+        Session session =
+                group.with(group.options().withQuorum(unconfirmed)).keyspace(keyspace).session();
         try (RangePages pages = session.pages(ALL)) {
             while (pages.hasNext()) pages.next();
             return Optional.of(session.token());
         } catch (KvException tooFew) {
+            if (Backup.isFinal(tooFew)) throw tooFew;
             return Optional.empty();
         }
     }
 
-    private Optional<String> replicaWith(Token seen, List<String> addresses) {
+    private Optional<MemberSnapshots> replicaWith(Token seen, List<MemberSnapshots> candidates) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            Optional<String> found =
-                    addresses.stream().filter(address -> answersAlone(address, seen)).findFirst();
+            Optional<MemberSnapshots> found =
+                    candidates.stream().filter(member -> holds(member, seen)).findFirst();
             if (found.isPresent() || System.nanoTime() - end > 0) return found;
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    private boolean answersAlone(String address, Token seen) {
-        try (KvClient one =
-                KvClient.builder()
-                        .endpoints(List.of(address))
-                        .options(client.options())
-                        .transport(Transport.NIO)
-                        .build()) {
-            String node = HeldSnapshot.await(one.statusAsync(address)).header().node();
-            Header answer = reading(1, one).session(seen).range(ALL.limitedTo(1)).header();
-            return answer.quorum()
-                    .filter(read -> read.replicas().equals(List.of(node)))
-                    .isPresent();
+    private boolean holds(MemberSnapshots member, Token seen) {
+        try {
+            return HeldSnapshot.await(member.holds(keyspace, seen));
         } catch (KvException unfit) {
+            if (Backup.isFinal(unfit)) throw unfit;
             return false;
         }
-    }
-
-    private KvClient reading(int r, KvClient from) {
-        var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
-        return from.with(from.options().withQuorum(unconfirmed)).keyspace(keyspace);
     }
 }

@@ -5,13 +5,14 @@ import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /**
  * The status of all members that can be found from some endpoints.
@@ -21,61 +22,96 @@ import java.util.concurrent.CompletionException;
 record Roll(List<Said> said) {
 
     /**
-     * The status of the member at an address, or why there is none.
+     * The status of a member, or why there is none.
      *
+     * @param id of the member that answered or was meant; empty for an endpoint that is down
+     * @param address the endpoint that was asked, or the address that the member announces
      * @param nanos how long the answer took
      */
-    record Said(String address, Optional<MemberStatus> status, String problem, long nanos) {}
+    record Said(
+            String id,
+            String address,
+            Optional<MemberStatus> status,
+            Optional<KvException> failure,
+            long nanos) {
+
+        /** Why there is no status, in words. */
+        String problem() {
+            return failure.map(why -> why.facts().replace(address + ": ", "")).orElse("");
+        }
+
+        /** A client whose calls to {@link #address} reach this member and no other. */
+        KvClient through(KvClient client) {
+            return id.isEmpty() ? client : client.atMember(id);
+        }
+    }
 
     /** Asks every endpoint, and every member that those name. */
     static Roll call(KvClient client, List<String> endpoints) {
-        Map<String, Said> said = new LinkedHashMap<>();
-        ask(client, endpoints, said);
-        ask(client, membersNotAsked(said), said);
-        var roll = new Roll(new ArrayList<>(said.values()));
+        var first =
+                new Roll(
+                        all(
+                                endpoints.stream()
+                                        .distinct()
+                                        .map(address -> ask(client, "", address))));
+        List<Said> others =
+                all(
+                        first.membersNotAsked().stream()
+                                .map(
+                                        peer ->
+                                                ask(
+                                                        client.atMember(peer.id()),
+                                                        peer.id(),
+                                                        peer.clientAddress())));
+        var roll = new Roll(Stream.concat(first.said.stream(), others.stream()).toList());
         boolean byDefault = endpoints.equals(List.of(Globals.ENDPOINTS_DEFAULT.split(",")));
         if (!roll.anyAnswered() || !byDefault) return roll;
-        return new Roll(said.values().stream().filter(one -> !roll.isNoMember(one)).toList());
+        return new Roll(roll.said.stream().filter(one -> !roll.isNoMember(one)).toList());
     }
 
-    private static void ask(KvClient client, List<String> addresses, Map<String, Said> said) {
-        Map<String, CompletableFuture<Said>> asked = new LinkedHashMap<>();
-        for (String address : addresses) asked.put(address, ask(client, address));
-        asked.forEach((address, future) -> said.put(address, future.join()));
+    /**
+     * The same, if a member has to answer.
+     *
+     * @throws KvException if none does
+     */
+    static Roll require(KvClient client, List<String> endpoints) {
+        Roll roll = call(client, endpoints);
+        if (!roll.anyAnswered()) throw roll.said.getFirst().failure().orElseThrow();
+        return roll;
     }
 
-    private static CompletableFuture<Said> ask(KvClient client, String address) {
+    /** Asks all at once. */
+    private static List<Said> all(Stream<CompletableFuture<Said>> asked) {
+        return asked.toList().stream().map(CompletableFuture::join).toList();
+    }
+
+    private static CompletableFuture<Said> ask(KvClient client, String id, String address) {
         long begun = System.nanoTime();
         return client.statusAsync(address)
-                .handle((status, failed) -> said(address, status, failed, begun));
+                .handle((status, failed) -> said(id, address, status, failed, begun));
     }
 
-    private static Said said(String address, MemberStatus status, Throwable failed, long begun) {
+    private static Said said(
+            String id, String address, MemberStatus status, Throwable failed, long begun) {
         long nanos = System.nanoTime() - begun;
-        if (failed == null) return new Said(address, Optional.of(status), "", nanos);
+        if (failed == null)
+            return new Said(
+                    status.header().node(), address, Optional.of(status), Optional.empty(), nanos);
         Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
         if (!(cause instanceof KvException why)) throw new CompletionException(cause);
-        return new Said(address, Optional.empty(), why.facts().replace(address + ": ", ""), nanos);
+        return new Said(id, address, Optional.empty(), Optional.of(why), nanos);
     }
 
-    private static List<String> membersNotAsked(Map<String, Said> said) {
-        var addresses = new ArrayList<String>();
-        for (Said one : said.values()) {
-            for (Peer peer : one.status().map(MemberStatus::members).orElse(List.of())) {
-                String address = peer.clientAddress();
-                boolean isNew = !said.containsKey(address) && !addresses.contains(address);
-                if (!address.isEmpty() && isNew && !isAnswered(peer.id(), said)) {
-                    addresses.add(address);
-                }
+    /** The members that have an address and no row, each once. */
+    private Collection<Peer> membersNotAsked() {
+        Map<String, Peer> named = new LinkedHashMap<>();
+        for (MemberStatus status : statuses()) {
+            for (Peer peer : status.members()) {
+                if (!peer.clientAddress().isEmpty()) named.putIfAbsent(peer.id(), peer);
             }
         }
-        return addresses;
-    }
-
-    private static boolean isAnswered(String id, Map<String, Said> said) {
-        return said.values().stream()
-                .flatMap(one -> one.status().stream())
-                .anyMatch(status -> status.header().node().equals(id));
+        for (Said one : said) nameOf(one).ifPresent(named::remove);
+        return named.values();
     }
 
     /** Whether this is a default endpoint that is down and that no member names. */
@@ -87,6 +123,28 @@ record Roll(List<Said> said) {
         return said.stream().anyMatch(one -> one.status().isPresent());
     }
 
+    /** One row for each member, with its id. Those that answered come first. */
+    List<Said> members() {
+        Map<String, Said> byId = new LinkedHashMap<>();
+        for (Said one : said) {
+            if (one.status().isPresent()) byId.putIfAbsent(one.id(), one);
+        }
+        for (Said one : said) {
+            nameOf(one)
+                    .ifPresent(
+                            id ->
+                                    byId.putIfAbsent(
+                                            id,
+                                            new Said(
+                                                    id,
+                                                    one.address(),
+                                                    one.status(),
+                                                    one.failure(),
+                                                    one.nanos())));
+        }
+        return List.copyOf(byId.values());
+    }
+
     /** The statuses of the members that answered. */
     List<MemberStatus> statuses() {
         return said.stream().flatMap(one -> one.status().stream()).toList();
@@ -94,7 +152,7 @@ record Roll(List<Said> said) {
 
     /** The id of the member at an address, as it says itself or as another member says. */
     Optional<String> nameOf(Said one) {
-        if (one.status().isPresent()) return one.status().map(status -> status.header().node());
+        if (!one.id().isEmpty()) return Optional.of(one.id());
         return statuses().stream()
                 .flatMap(status -> status.members().stream())
                 .filter(peer -> peer.clientAddress().equals(one.address()))

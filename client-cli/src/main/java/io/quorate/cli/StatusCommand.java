@@ -146,9 +146,12 @@ final class StatusCommand extends Subcommand {
         json.list("members");
         for (Said one : roll.said()) {
             json.object().field("address", one.address()).field("up", one.status().isPresent());
-            if (one.status().isPresent())
+            if (one.status().isPresent()) {
                 fields(json, one.status().get(), roll.lag(one.status().get()));
-            else json.field("problem", one.problem());
+            } else {
+                json.field("problem", one.problem());
+                roll.nameOf(one).ifPresent(id -> json.field("id", id));
+            }
             json.end();
         }
         return json.endList();

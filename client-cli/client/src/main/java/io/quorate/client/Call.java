@@ -79,6 +79,16 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return request;
     }
 
+    /** The connection of the attempt that begins now. */
+    Link link(Endpoint to, long nowNanos) {
+        return core.links(to).forCalls(nowNanos);
+    }
+
+    /** The headers of the attempt that begins now. */
+    Metadata headers(long nowNanos) {
+        return group.leadersHeaders(nowNanos);
+    }
+
     /** The attempt ended without an error. The input says whether there is an answer. */
     abstract Input ended();
 
@@ -174,11 +184,11 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     private void send(long nowNanos, Endpoint to) {
         waitNoMore();
-        link = core.links(to).forCalls(nowNanos);
+        link = link(to, nowNanos);
         leftAtOnce = link.isReady(nowNanos);
         watch = leftAtOnce ? null : new Link.StreamWatch();
         CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
-        Metadata headers = group.leadersHeaders(nowNanos);
+        Metadata headers = headers(nowNanos);
         if (callerContext.equals(Context.current())) send(options, headers);
         else callerContext.run(() -> send(options, headers));
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
-import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
 import io.quorate.v1.KvGrpc;
@@ -203,21 +202,18 @@ final class Calls {
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Asks one member, once: about group 1, unless the options name another. */
+    /** Asks one member: about group 1, unless the options name another. */
     <Q extends MessageLite, R, T extends Answer> Undertaking askOne(
             String address,
             MethodDescriptor<Q, R> method,
             Q request,
             Function<R, T> reader,
             Completion<? super T> completion) {
-        var counting = counting(method, completion);
+        Completion<? super T> counting = counting(method, completion);
         Function<Leg, Undertaking> maker =
                 leg -> {
-                    Endpoint only = endpoint(address);
-                    core.links(only).forCalls(System.nanoTime()).forgetFailure();
-                    var machine =
-                            CallMachine.askOne(leg.group().routing(), only, leg.deadlineNanos());
-                    return new UnaryCall<>(leg.group(), method, request, machine, reader, counting);
+                    var target = new MemberLinks.Target(options.member(), endpoint(address));
+                    return new MemberRequest<>(leg, target, method, request, reader, counting);
                 };
         RequestOptions given = options.withGroup(options.groupOrFirst());
         return new Routed<>(core, given, Aim.KNOWN, Optional.empty(), maker, counting::failed);

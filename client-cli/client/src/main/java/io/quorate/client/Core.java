@@ -53,6 +53,7 @@ final class Core {
     private final HeldLeases heldLeases = new HeldLeases();
     private final Set<String> outOfReach = ConcurrentHashMap.newKeySet();
     private final MemberSearch search = new MemberSearch(this);
+    private final MemberLinks memberLinks = new MemberLinks(this);
     private final int outstandingMax;
     private final Batching batching;
     private int outstanding;
@@ -205,6 +206,10 @@ final class Core {
 
     TimerWheel wheel() {
         return wheel;
+    }
+
+    MemberLinks memberLinks() {
+        return memberLinks;
     }
 
     /** The current watches. */

@@ -50,6 +50,12 @@ final class EndpointLinks {
         return added;
     }
 
+    /** A new connection, which the caller shuts down. A balancer may give it to any member. */
+    Link another(long nowNanos) {
+        all.removeIf(link -> link.channel().isTerminated());
+        return dial(Link.WINDOW_BYTES, nowNanos);
+    }
+
     private Link dial(int windowBytes, long nowNanos) {
         Link link = dialler.dial(endpoint, windowBytes, nowNanos);
         all.add(link);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Something that calls must know before they can leave. The client asks the cluster once for all of
@@ -29,11 +30,24 @@ final class Inquiry<T> {
 
     private final Core core;
     private final Question<T> question;
+    private final Predicate<Reason> isAskedAgain;
+    private final String overdue;
     private final Set<Waiter> waiters = new LinkedHashSet<>();
     private Optional<T> known = Optional.empty();
     private boolean isAsking;
 
+    /** About a keyspace's group. It asks again as long as that may help. */
     Inquiry(Core core, Question<T> question) {
+        this(core, question, Reason::mayPass, "the keyspace's group was not reached in time");
+    }
+
+    /**
+     * @param isAskedAgain whether the calls wait on after the question has failed for a reason
+     * @param overdue what a call is told whose time ends while it waits
+     */
+    Inquiry(Core core, Question<T> question, Predicate<Reason> isAskedAgain, String overdue) {
+        this.isAskedAgain = isAskedAgain;
+        this.overdue = overdue;
         this.core = core;
         this.question = question;
     }
@@ -50,6 +64,11 @@ final class Inquiry<T> {
             next.then.accept(answer);
         }
         known = Optional.of(answer);
+    }
+
+    /** Whether it has no answer, and is not after one. */
+    boolean isIdle() {
+        return known.isEmpty() && !isAsking && waiters.isEmpty();
     }
 
     /** The answer no longer holds. */
@@ -74,7 +93,7 @@ final class Inquiry<T> {
                     public void failed(KvException why) {
                         // A refusal may be older than the calls that came meanwhile, so they ask
                         // again.
-                        for (Waiter each : why.reason().mayPass() ? outOfTime() : askers) {
+                        for (Waiter each : isAskedAgain.test(why.reason()) ? outOfTime() : askers) {
                             each.fail(why.ofUnsent());
                         }
                         isAsking = false;
@@ -118,10 +137,7 @@ final class Inquiry<T> {
 
         @Override
         public void elapsed(long nowNanos) {
-            fail(
-                    KvException.notDone(
-                            Reason.DEADLINE_PASSED,
-                            "the keyspace's group was not reached in time"));
+            fail(KvException.notDone(Reason.DEADLINE_PASSED, overdue));
         }
 
         private void fail(KvException why) {

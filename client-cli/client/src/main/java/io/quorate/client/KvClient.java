@@ -202,6 +202,18 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         return with(options.withGroup(group));
     }
 
+    /**
+     * The same client for one member, as {@link #with} makes it. Only that member answers the calls
+     * that name an address, such as {@link #statusAsync} and those of {@link #snapshotsOf}. If it
+     * is not at that address, the client reaches it through its endpoints.
+     *
+     * @throws IllegalArgumentException if the id is empty
+     */
+    public KvClient atMember(String id) {
+        if (id.isEmpty()) throw new IllegalArgumentException("the id of a member is not empty");
+        return with(options.withMember(id));
+    }
+
     /** Lists the cluster's groups. */
     public Groups groups() {
         return new Groups(this);

@@ -143,11 +143,6 @@ final class Link {
         channel.resetConnectBackoff();
     }
 
-    /** Lets the next call wait for a new attempt to connect, and not fail because of an old one. */
-    void forgetFailure() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) channel.enterIdle();
-    }
-
     /** Gives up a call, which may have waited for an address that is gone. */
     void abandon(ClientCall<?, ?> call) {
         lookAgain(System.nanoTime());

@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.client.core.Guarantee;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
@@ -12,13 +13,18 @@ import io.quorate.v1.TakeSnapshotRequest;
 import io.quorate.v1.TakeSnapshotResponse;
 
 import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The snapshots of one member. Thread-safe. Made by {@link KvClient#snapshotsOf}. */
+/**
+ * The snapshots of one member. Reads go to the member that took the last snapshot, also if the
+ * address is a balancer's. Thread-safe. Made by {@link KvClient#snapshotsOf}.
+ */
 public final class MemberSnapshots {
 
     /** How many bytes one read returns at most. */
@@ -26,10 +32,12 @@ public final class MemberSnapshots {
 
     private final KvClient client;
     private final String address;
+    private volatile KvClient holder;
 
     MemberSnapshots(KvClient client, String address) {
         this.client = client;
         this.address = address;
+        this.holder = client;
     }
 
     /**
@@ -39,22 +47,51 @@ public final class MemberSnapshots {
     public CompletableFuture<TakenSnapshot> take() {
         var request = TakeSnapshotRequest.getDefaultInstance();
         return client.userFuture(
-                ask(MaintenanceGrpc.getTakeSnapshotMethod(), request, MemberSnapshots::taken));
+                client.askOne(
+                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::taken));
     }
 
     /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
     public CompletableFuture<BackupPart> takePart() {
         var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
         return client.userFuture(
-                ask(MaintenanceGrpc.getTakeSnapshotMethod(), request, MemberSnapshots::part));
+                client.askOne(
+                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::part));
     }
 
-    private static TakenSnapshot taken(TakeSnapshotResponse response) {
+    /**
+     * Whether the member is a serving replica of a quorum keyspace, and has all writes that a
+     * session has seen there. The client must be that of the keyspace's ring.
+     */
+    public CompletableFuture<Boolean> holds(String keyspace, Token seen) {
+        RequestOptions alone =
+                client.options()
+                        .withKeyspace(keyspace)
+                        .withQuorum(QuorumOptions.DEFAULT.withR(1).withBackgroundRepair())
+                        .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
+        var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
+        // A replica compares the session with all that it has, whatever the key is.
+        var request = Requests.get(context, Bytes.utf8("any"));
+        return client.userFuture(
+                client.askOne(address, Verb.SIBLINGS.method(), request, Verb.SIBLINGS.reader())
+                        .thenApply(answer -> isAlone(answer.header())));
+    }
+
+    private static boolean isAlone(Header read) {
+        return read.quorum()
+                .filter(receipt -> receipt.replicas().equals(List.of(read.node())))
+                .isPresent();
+    }
+
+    private TakenSnapshot taken(TakeSnapshotResponse response) {
+        if (client.options().member().equals(MemberLinks.ANY)) {
+            holder = client.with(client.options().withMember(response.getHeader().getNode()));
+        }
         return new TakenSnapshot(
                 Wire.header(response.getHeader()), Bytes.of(response.getManifest()));
     }
 
-    private static BackupPart part(TakeSnapshotResponse response) {
+    private BackupPart part(TakeSnapshotResponse response) {
         var others = new TreeMap<Integer, String>();
         for (KeyspaceRoute route : response.getOtherGroupsList())
             others.put(route.getGroup(), route.getKeyspace());
@@ -105,6 +142,6 @@ public final class MemberSnapshots {
 
     private <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return client.askOne(address, method, request, reader);
+        return holder.askOne(address, method, request, reader);
     }
 }

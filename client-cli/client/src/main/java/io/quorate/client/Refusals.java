@@ -152,6 +152,7 @@ final class Refusals {
             case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
             case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
             case WRONG_CLUSTER -> Reason.WRONG_CLUSTER;
+            case MEMBER_UNREACHABLE -> Reason.UNREACHABLE;
             case ERROR_REASON_UNSPECIFIED -> Reason.PROTOCOL_BROKEN;
             case UNRECOGNIZED -> Reason.OTHER;
         };

@@ -24,7 +24,8 @@ public final class RequestOptions {
                     "",
                     Optional.empty(),
                     OptionalInt.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    MemberLinks.ANY);
 
     private final long timeoutNanos;
     private final Optional<Consistency> consistency;
@@ -32,6 +33,7 @@ public final class RequestOptions {
     private final Optional<Fence> fence;
     private final OptionalInt group;
     private final Optional<io.quorate.v1.QuorumOptions> quorum;
+    private final String member;
     private final RequestContext context;
 
     private RequestOptions(
@@ -40,7 +42,8 @@ public final class RequestOptions {
             String keyspace,
             Optional<Fence> fence,
             OptionalInt group,
-            Optional<io.quorate.v1.QuorumOptions> quorum) {
+            Optional<io.quorate.v1.QuorumOptions> quorum,
+            String member) {
         if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "a timeout is from 1 ms to 24 h, not " + timeout.toNanos() + " ns");
@@ -51,6 +54,7 @@ public final class RequestOptions {
         this.fence = fence;
         this.group = group;
         this.quorum = quorum;
+        this.member = member;
         var asked = RequestContext.newBuilder().setKeyspace(keyspace);
         ask(asked, consistency(), timeout);
         quorum.ifPresent(asked::setQuorum);
@@ -86,19 +90,25 @@ public final class RequestOptions {
 
     /** The same, with a time limit for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
-        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum);
+        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, member);
     }
 
     /** The same, with a level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos), Optional.of(level), keyspace, fence, group, quorum);
+                Duration.ofNanos(timeoutNanos),
+                Optional.of(level),
+                keyspace,
+                fence,
+                group,
+                quorum,
+                member);
     }
 
     /** The same, in a keyspace; empty: the default one. */
     public RequestOptions withKeyspace(String name) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos), consistency, name, fence, group, quorum);
+                Duration.ofNanos(timeoutNanos), consistency, name, fence, group, quorum, member);
     }
 
     /**
@@ -112,7 +122,8 @@ public final class RequestOptions {
                 keyspace,
                 Optional.of(behind),
                 group,
-                quorum);
+                quorum,
+                member);
     }
 
     /** The same with R and W for a quorum keyspace. Other keyspaces refuse writes with them. */
@@ -132,7 +143,8 @@ public final class RequestOptions {
                 keyspace,
                 fence,
                 group,
-                Optional.of(other));
+                Optional.of(other),
+                member);
     }
 
     /** The time limit of the whole call, in nanoseconds. */
@@ -155,7 +167,19 @@ public final class RequestOptions {
                 keyspace,
                 fence,
                 OptionalInt.of(number),
-                quorum);
+                quorum,
+                member);
+    }
+
+    /** The same for calls to an address, which a given member has to answer. */
+    RequestOptions withMember(String id) {
+        return new RequestOptions(
+                Duration.ofNanos(timeoutNanos), consistency, keyspace, fence, group, quorum, id);
+    }
+
+    /** The member that has to answer calls to an address, or {@link MemberLinks#ANY}. */
+    String member() {
+        return member;
     }
 
     /** The group of the calls; empty if the client has to find that of the keyspace. */

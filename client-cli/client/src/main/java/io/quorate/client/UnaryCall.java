@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** A call with one answer. */
 sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R>
-        permits RingCall {
+        permits MemberCall, RingCall {
 
     static final Input NO_ANSWER = new Input.Broken(Sent.MAYBE, "an empty answer");
 

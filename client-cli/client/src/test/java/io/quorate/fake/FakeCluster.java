@@ -53,6 +53,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Members that were added, beside those that there are, and ids that were removed. */
     final Map<String, Standing> added = new ConcurrentSkipListMap<>();
 
+    /** The client addresses that a status shows in place of the true ones, by id. */
+    public final Map<String, String> announced = new ConcurrentHashMap<>();
+
     final AtomicInteger statusesTold = new AtomicInteger();
 
     /** The peer addresses that members were given, by id. */

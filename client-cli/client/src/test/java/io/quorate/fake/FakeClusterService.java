@@ -53,7 +53,8 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
         for (FakeMember each : cluster.members()) {
             response.addMembers(
                     described(each.id(), Standing.STANDING_VOTER)
-                            .setClientAddress(each.address())
+                            .setClientAddress(
+                                    cluster.announced.getOrDefault(each.id(), each.address()))
                             .setPeerAddress(cluster.moved.getOrDefault(each.id(), PEER_ADDRESS))
                             .setConnected(true)
                             .setLiveness(Liveness.LIVENESS_ALIVE)

@@ -125,7 +125,8 @@ final class ByGroup {
         return ((ServerCallHandler<Q, A>) handler).startCall(call, headers);
     }
 
-    private static GroupId named(Metadata headers) {
+    /** The group of a call. Throws the call's status if the header is invalid. */
+    static GroupId named(Metadata headers) {
         String number = headers.get(GroupHeader.KEY);
         try {
             return number == null ? GroupId.FIRST : new GroupId(Integer.parseInt(number));

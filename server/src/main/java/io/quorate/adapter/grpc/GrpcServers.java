@@ -23,6 +23,7 @@ import io.quorate.adapter.grpc.memory.UnreadAnswers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.PeerService;
 import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.relay.MemberForwarder;
 import io.quorate.adapter.grpc.transport.Connections;
 import io.quorate.adapter.grpc.transport.Gathering;
 import io.quorate.adapter.grpc.transport.KeepAlive;
@@ -122,6 +123,13 @@ public final class GrpcServers {
         List<Connections> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
         var meantForHere = new MeantForHere(links.self().clusterId());
+        var forwarder =
+                new MemberForwarder(
+                        loop,
+                        line,
+                        links.self(),
+                        () -> serving.holdings().groups().getFirst().bearings().members(),
+                        headers -> new Failures(links.directory(), ByGroup.named(headers)));
         clients =
                 builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
@@ -129,6 +137,7 @@ public final class GrpcServers {
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(Metered.factory(memory, loop))
+                        .intercept(forwarder)
                         .intercept(bounding)
                         .intercept(streams)
                         .intercept(meantForHere)

@@ -2,10 +2,12 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.GroupCalls;
 import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.dynamo.ReplicaCheck;
 import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
 import io.quorate.adapter.grpc.dynamo.RingKv;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
@@ -19,6 +21,7 @@ final class RingServices implements GroupCalls {
     private final List<BindableService> services;
 
     RingServices(Serving node, ServedRing ring, SnapshotSource snapshots) {
+
         var headers =
                 new Headers(
                         node.links().self(), ring.id(), () -> node.holdings().directory().last());
@@ -36,7 +39,7 @@ final class RingServices implements GroupCalls {
                 List.of(
                         new RingKv(ring, headers, failures, node.memory().answers()),
                         new RingKeyspaces(ring, headers),
-                        maintenance);
+                        () -> ServerInterceptors.intercept(maintenance, new ReplicaCheck(ring)));
         maintenance.start();
     }
 

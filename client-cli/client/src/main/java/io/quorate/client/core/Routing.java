@@ -1,5 +1,6 @@
 package io.quorate.client.core;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,6 +147,20 @@ public final class Routing {
     /** The configured endpoints. */
     public List<Endpoint> configured() {
         return book.configured();
+    }
+
+    /** Whether an endpoint did not answer its last request. */
+    public boolean isSilent(Endpoint endpoint) {
+        return book.isSilent(endpoint);
+    }
+
+    /**
+     * Whether a new connection to an endpoint may lead to another member. That is so for a
+     * configured one, unless it is known as the address of one member.
+     */
+    public boolean mayBeBalanced(Endpoint endpoint) {
+        return endpoint.index() < configured
+                && Collections.frequency(book.members().values(), endpoint.address()) != 1;
     }
 
     /** The cluster for which requests are meant; 0 until a member has named it. */

@@ -20,6 +20,7 @@ import io.quorate.wire.GroupHeader;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Passes one client's messages to the leader, and the leader's answers back. Each side is read only
@@ -38,6 +39,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, A> client;
     private final LeaderLine.Way way;
     private final Failures failures;
+    private final Supplier<StatusRuntimeException> unreachable;
     private final Departure departure = new Departure();
     private final ClientCall<Q, A> leader;
     private final ScheduledFuture<?> patience;
@@ -65,6 +67,28 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
             LeaderLine.Way way,
             Failures failures,
             long clusterId) {
+        this(
+                loop,
+                client,
+                way,
+                failures,
+                clusterId,
+                () -> failures.of(new Failure.NotLeader(Optional.of(way.leader()))));
+    }
+
+    /**
+     * The same to any member.
+     *
+     * @param unreachable the refusal if that member has not got the call
+     */
+    Relay(
+            EventLoop loop,
+            ServerCall<Q, A> client,
+            LeaderLine.Way way,
+            Failures failures,
+            long clusterId,
+            Supplier<StatusRuntimeException> unreachable) {
+        this.unreachable = unreachable;
         this.loop = loop;
         this.client = client;
         this.way = way;
@@ -181,9 +205,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
-        if (!departure.hasLeft || isOlderRelease) {
-            return Optional.of(failures.of(new Failure.NotLeader(Optional.of(way.leader()))));
-        }
+        if (!departure.hasLeft || isOlderRelease) return Optional.of(unreachable.get());
         if (!isUnary()) return Optional.empty();
         String lost = "this member has handed the request on to " + way.leader();
         return Optional.of(failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer")));

@@ -1,6 +1,6 @@
 /**
- * Hands calls that only the leader takes on to the leader. It must not know how the leader serves
- * them.
+ * Forwards calls: to the leader if only it takes them, or to the member that they name. It must not
+ * know how they are served.
  *
  * <p>Start reading at {@link io.quorate.adapter.grpc.relay.HandingOn}.
  */

@@ -1,0 +1,52 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Endpoint;
+import io.quorate.wire.MemberHeader;
+
+import java.util.function.Function;
+
+/** One attempt on a given connection. It names its member, to which another one forwards it. */
+final class MemberCall<Q extends MessageLite, R, T extends Answer> extends UnaryCall<Q, R, T> {
+
+    private final MemberLinks.Path path;
+    private final String member;
+
+    /**
+     * @param member its id, or {@link MemberLinks#ANY}
+     */
+    MemberCall(
+            Leg leg,
+            MemberLinks.Path path,
+            String member,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        super(
+                leg.group(),
+                method,
+                request,
+                CallMachine.askOne(leg.group().routing(), path.endpoint(), leg.deadlineNanos()),
+                reader,
+                completion);
+        this.path = path;
+        this.member = member;
+    }
+
+    @Override
+    Link link(Endpoint to, long nowNanos) {
+        return path.link();
+    }
+
+    @Override
+    Metadata headers(long nowNanos) {
+        Metadata headers = super.headers(nowNanos);
+        if (!member.equals(MemberLinks.ANY)) headers.put(MemberHeader.KEY, member);
+        return headers;
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorate.client;
+
+import io.grpc.ConnectivityState;
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Reason;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The connections on which given members answer. Behind a balancer an address does not say which
+ * member answers, but a connection does while it lasts. Owned by the event loop.
+ */
+final class MemberLinks {
+
+    /** In place of an id: whichever member answers at an address. */
+    static final String ANY = "";
+
+    /**
+     * Who is to answer.
+     *
+     * @param member its id, or {@link #ANY}
+     * @param endpoint where to look first
+     */
+    record Target(String member, Endpoint endpoint) {
+
+        boolean is(String node) {
+            return member.equals(ANY) || member.equals(node);
+        }
+
+        /** The failure of a call that another member has answered. */
+        KvException missed(Endpoint asked, String node) {
+            return KvException.notDone(
+                    Reason.UNREACHABLE, asked.address() + ": " + node + " answers there");
+        }
+
+        /** No id has the colon of an address. */
+        private String key() {
+            return member.equals(ANY) ? endpoint.address() : member;
+        }
+    }
+
+    /** A connection, and the endpoint to which it was made. */
+    record Path(Endpoint endpoint, Link link) {
+
+        /** Calls that are under way end by themselves. */
+        void close() {
+            link.channel().shutdown();
+        }
+
+        private boolean isOpen() {
+            return link.channel().getState(false) == ConnectivityState.READY;
+        }
+    }
+
+    private final Core core;
+    private final Map<String, Inquiry<Path>> paths = new HashMap<>();
+
+    MemberLinks(Core core) {
+        this.core = core;
+    }
+
+    /** The connection to a member. Calls that need it at the same time share one search. */
+    Inquiry<Path> to(Target target) {
+        for (Inquiry<Path> each : paths.values()) {
+            each.known().filter(path -> !path.isOpen()).ifPresent(path -> drop(each, path));
+        }
+        paths.values().removeIf(Inquiry::isIdle);
+        return paths.computeIfAbsent(target.key(), key -> inquiry(target));
+    }
+
+    private Inquiry<Path> inquiry(Target target) {
+        return new Inquiry<>(
+                core,
+                (deadline, found) -> new MemberLookup(core, target, deadline, found).next(),
+                reason -> false,
+                target.endpoint().address() + ": no answer in time");
+    }
+
+    Optional<Path> known(Target target) {
+        return Optional.ofNullable(paths.get(target.key())).flatMap(Inquiry::known);
+    }
+
+    /** A search has met a member. Returns whether its connection is kept for that member. */
+    boolean offer(String member, Path path) {
+        Inquiry<Path> its = to(new Target(member, path.endpoint()));
+        if (its.known().isPresent()) return false;
+        its.learn(path);
+        return true;
+    }
+
+    /** A connection no longer leads to its member. */
+    static void drop(Inquiry<Path> member, Path path) {
+        if (member.known().equals(Optional.of(path))) member.forget();
+        path.close();
+    }
+}

@@ -1,0 +1,209 @@
+package io.quorate.client;
+
+import io.quorate.client.MemberLinks.Path;
+import io.quorate.client.MemberLinks.Target;
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Reason;
+import io.quorate.client.core.Routing;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.StatusRequest;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Looks for a connection on which one member answers: at its own address, and then at the client's
+ * endpoints. It asks each new connection for a status, which shows who is there. Another member is
+ * asked to forward. If it cannot, a balancer may give the next connection to the right one. Runs on
+ * the event loop.
+ */
+final class MemberLookup {
+
+    /** After this silence the next connection is tried as well. */
+    private static final long HEDGE_NANOS = 500_000_000L;
+
+    /** How many more connections to make while no member has answered. */
+    private static final int REDIALS_FIRST = 3;
+
+    /** A balancer that chooses by chance misses one member in so many rounds twice in a hundred. */
+    private static final int ROUNDS_MAX = 4;
+
+    private final Core core;
+    private final Target target;
+    private final Leg leg;
+    private final Completion<Path> found;
+    private final ArrayDeque<Endpoint> untried = new ArrayDeque<>();
+    private final ArrayDeque<Endpoint> balancers = new ArrayDeque<>();
+    private final Set<Probe> probes = new HashSet<>();
+    private final Set<String> met = new HashSet<>();
+    private Optional<KvException> firstFailure = Optional.empty();
+    private int dials;
+    private int redialsMax = REDIALS_FIRST;
+
+    /** Since the last one that led to a new member. */
+    private int redials;
+
+    private boolean isOver;
+
+    MemberLookup(Core core, Target target, long deadlineNanos, Completion<Path> found) {
+        this.core = core;
+        this.target = target;
+        this.leg = new Leg.Only(core.routes().first(), Optional.empty(), deadlineNanos);
+        this.found = found;
+        untried.add(target.endpoint());
+        if (!target.member().equals(MemberLinks.ANY)) untried.addAll(otherEndpoints());
+    }
+
+    /** Without those that are silent, unless all are. */
+    private List<Endpoint> otherEndpoints() {
+        Routing routing = core.routing();
+        List<Endpoint> others = new ArrayList<>(routing.configured());
+        if (!others.stream().allMatch(routing::isSilent)) others.removeIf(routing::isSilent);
+        others.remove(target.endpoint());
+        return others;
+    }
+
+    /** Makes the next connection, or ends the search. */
+    void next() {
+        if (isOver) return;
+        Optional<Path> byAnother = core.memberLinks().known(target);
+        if (byAnother.isPresent()) {
+            succeed(byAnother.get());
+            return;
+        }
+        boolean mayDial = !core.isClosed() && System.nanoTime() - leg.deadlineNanos() < 0;
+        if (mayDial && !untried.isEmpty()) {
+            dial(untried.remove());
+        } else if (mayDial && !balancers.isEmpty() && redials < redialsMax) {
+            redials++;
+            dial(balancers.remove());
+        } else if (probes.isEmpty()) {
+            isOver = true;
+            found.failed(firstFailure.orElseGet(this::notBegun));
+        }
+    }
+
+    private KvException notBegun() {
+        return core.isClosed()
+                ? KvException.of(Call.CLIENT_IS_CLOSED)
+                : KvException.notDone(Reason.DEADLINE_PASSED, "no answer in time");
+    }
+
+    private void dial(Endpoint endpoint) {
+        if (core.routing().mayBeBalanced(endpoint)) balancers.add(endpoint);
+        int number = ++dials;
+        core.afterwards(
+                HEDGE_NANOS,
+                () -> {
+                    if (dials == number) next();
+                });
+        var probe =
+                new Probe(
+                        number,
+                        new Path(endpoint, core.links(endpoint).another(System.nanoTime())));
+        probes.add(probe);
+        probe.ask(MemberLinks.ANY, probe::met);
+    }
+
+    private void succeed(Path path) {
+        isOver = true;
+        List.copyOf(probes).forEach(probe -> probe.call.cancel());
+        found.succeeded(path);
+    }
+
+    /** The requests on one new connection. */
+    private final class Probe {
+        private final int number;
+        private final Path path;
+        private Call<?, ?> call;
+        private boolean isKept;
+        private boolean isNoted;
+
+        Probe(int number, Path path) {
+            this.number = number;
+            this.path = path;
+        }
+
+        void ask(String member, Consumer<MemberStatus> then) {
+            Completion<MemberStatus> answer =
+                    new Completion<>() {
+                        @Override
+                        public void succeeded(MemberStatus status) {
+                            then.accept(status);
+                        }
+
+                        @Override
+                        public void failed(KvException why) {
+                            note(why);
+                            if (!why.reason().mayPass()) balancers.remove(path.endpoint());
+                            giveUp();
+                        }
+                    };
+            call =
+                    new MemberCall<>(
+                                    leg,
+                                    path,
+                                    member,
+                                    ClusterGrpc.getStatusMethod(),
+                                    StatusRequest.getDefaultInstance(),
+                                    status -> Wire.status(path.endpoint().address(), status),
+                                    answer)
+                            .asUpkeep();
+            call.run();
+        }
+
+        void met(MemberStatus status) {
+            String node = status.header().node();
+            isKept = !node.isEmpty() && core.memberLinks().offer(node, path);
+            if (target.is(node) || isOver) {
+                end(status);
+                return;
+            }
+            note(target.missed(path.endpoint(), node));
+            if (met.add(node)) redials = 0;
+            boolean isUp =
+                    status.members().stream()
+                            .anyMatch(peer -> target.is(peer.id()) && peer.connected());
+            redialsMax = Math.max(redialsMax, status.members().size() * (isUp ? ROUNDS_MAX : 1));
+            if (isAtOwnAddress(status)) balancers.remove(path.endpoint());
+            if (isUp) ask(target.member(), this::end);
+            else giveUp();
+        }
+
+        private boolean isAtOwnAddress(MemberStatus status) {
+            return status.members().stream()
+                    .filter(peer -> peer.clientAddress().equals(status.address()))
+                    .map(MemberStatus.Peer::id)
+                    .toList()
+                    .equals(List.of(status.header().node()));
+        }
+
+        /** A member of an earlier release does not forward, but answers itself. */
+        private void end(MemberStatus status) {
+            if (isOver || !target.is(status.header().node())) {
+                giveUp();
+                return;
+            }
+            probes.remove(this);
+            succeed(path);
+        }
+
+        /** The caller is told what happened at the member's own address. */
+        private void note(KvException why) {
+            boolean isFirst = number == 1 && !isNoted;
+            if (isFirst || firstFailure.isEmpty()) firstFailure = Optional.of(why);
+            isNoted = true;
+        }
+
+        private void giveUp() {
+            probes.remove(this);
+            if (!isKept) path.close();
+            next();
+        }
+    }
+}

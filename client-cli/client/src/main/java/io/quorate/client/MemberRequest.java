@@ -1,0 +1,117 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.quorate.client.MemberLinks.Path;
+import io.quorate.client.MemberLinks.Target;
+import io.quorate.client.core.Reason;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * A request to one member. It takes no answer from another one. If a connection that was kept has
+ * gone bad, it is sent once more on a new one. Runs on the client's event loop.
+ */
+final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements Undertaking {
+
+    private static final Set<Reason> OF_THE_CONNECTION =
+            EnumSet.of(
+                    Reason.UNREACHABLE,
+                    Reason.CONNECTION_LOST,
+                    Reason.DEADLINE_PASSED,
+                    Reason.OUTCOME_UNKNOWN,
+                    Reason.SHUTTING_DOWN,
+                    Reason.WRONG_CLUSTER);
+
+    private final Core core;
+    private final Leg leg;
+    private final Target target;
+    private final MethodDescriptor<Q, R> method;
+    private final Q request;
+    private final Function<R, T> reader;
+    private final Completion<? super T> completion;
+    private final Context callerContext;
+    private Runnable cancel = () -> {};
+    private boolean mayRepeat;
+
+    MemberRequest(
+            Leg leg,
+            Target target,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        this.core = leg.group().core();
+        this.leg = leg;
+        this.target = target;
+        this.method = method;
+        this.request = request;
+        this.reader = reader;
+        this.completion = completion;
+        this.callerContext = core.callerContext();
+    }
+
+    @Override
+    public void begin() {
+        core.execute(this);
+    }
+
+    @Override
+    public void run() {
+        Inquiry<Path> member = core.memberLinks().to(target);
+        Optional<Path> kept = member.known();
+        mayRepeat = kept.isPresent();
+        if (kept.isPresent()) send(member, kept.get());
+        else await(member);
+    }
+
+    private void await(Inquiry<Path> member) {
+        Inquiry<Path>.Waiter waiter =
+                member
+                .new Waiter(leg.deadlineNanos(), path -> send(member, path), completion::failed);
+        cancel = waiter::cancel;
+        waiter.begin();
+    }
+
+    private void send(Inquiry<Path> member, Path path) {
+        Completion<T> checked =
+                new Completion<>() {
+                    @Override
+                    public void succeeded(T answer) {
+                        String node = answer.header().node();
+                        if (target.is(node)) completion.succeeded(answer);
+                        else failed(target.missed(path.endpoint(), node));
+                    }
+
+                    @Override
+                    public void failed(KvException why) {
+                        boolean isBad = OF_THE_CONNECTION.contains(why.reason());
+                        if (isBad) MemberLinks.drop(member, path);
+                        if (isBad && mayRepeat && System.nanoTime() - leg.deadlineNanos() < 0) {
+                            mayRepeat = false;
+                            await(core.memberLinks().to(target));
+                        } else {
+                            completion.failed(why);
+                        }
+                    }
+                };
+        callerContext.run(
+                () -> {
+                    var call =
+                            new MemberCall<>(
+                                    leg, path, target.member(), method, request, reader, checked);
+                    cancel = call::cancel;
+                    call.run();
+                });
+    }
+
+    @Override
+    public void cancelFromOutside() {
+        if (!core.isClosed()) core.execute(() -> cancel.run());
+    }
+}

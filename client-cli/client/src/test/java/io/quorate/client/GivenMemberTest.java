@@ -1,0 +1,111 @@
+package io.quorate.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.core.Reason;
+import io.quorate.fake.Balancer;
+import io.quorate.fake.FakeMember;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** Calls for one member. These members forward nothing, as those of earlier releases. */
+@Timeout(60)
+final class GivenMemberTest extends ClientCases {
+
+    private KvClient through(String address) {
+        return client(Duration.ofSeconds(20), List.of(address));
+    }
+
+    @Test
+    void eachMemberIsReachedThroughABalancer() {
+        try (var balancer = Balancer.hiding(cluster)) {
+            KvClient client = through(balancer.address());
+            for (String id : List.of("n3", "n1", "n2", "n3")) {
+                MemberStatus status =
+                        client.atMember(id).statusAsync(cluster.announced.get(id)).join();
+                assertEquals(id, status.header().node());
+            }
+        }
+    }
+
+    @Test
+    void theAnswerOfAnotherMemberIsNotTaken() {
+        String address = cluster.member(1).address();
+        var taken = through(address).atMember("n2").snapshotsOf(address).takePart();
+
+        Throwable failed = assertThrows(CompletionException.class, taken::join).getCause();
+
+        var why = assertInstanceOf(NotDoneException.class, failed);
+        assertEquals(Reason.UNREACHABLE, why.reason());
+        assertEquals(address + ": n1 answers there", why.facts());
+        assertEquals(0, cluster.snapshotsHeld.get());
+    }
+
+    @Test
+    void aSnapshotIsReleasedWhereItWasTakenAlsoOnANewConnection() {
+        try (var balancer = Balancer.hiding(cluster)) {
+            MemberSnapshots snapshots = through(balancer.address()).snapshotsOf(balancer.address());
+            String node = snapshots.takePart().join().header().node();
+            FakeMember taker = cluster.member(Integer.parseInt(node.substring(1)));
+            taker.kill();
+            taker.start();
+
+            snapshots.release(KEY).join();
+
+            assertEquals(1, taker.asked());
+        }
+    }
+
+    @Test
+    void aBalancerThatFirstLeadsToADeadAndToAFrozenMemberIsAskedAgain() throws IOException {
+        cluster.member(1).kill();
+        try (var frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var balancer =
+                        new Balancer(
+                                List.of(
+                                        cluster.member(1).address(),
+                                        "127.0.0.1:" + frozen.getLocalPort(),
+                                        cluster.member(3).address()))) {
+            MemberStatus status =
+                    through(balancer.address()).statusAsync(balancer.address()).join();
+            assertEquals("n3", status.header().node());
+        }
+    }
+
+    @Test
+    void aMemberThatHasReturnedAnswersTheFirstRequest() {
+        FakeMember member = cluster.member(2);
+        KvClient client = client();
+        for (int i = 0; i < 10; i++) {
+            member.kill();
+            if (i % 2 == 0) {
+                assertThrows(CompletionException.class, client.statusAsync(member.address())::join);
+            }
+            member.start();
+            assertEquals("n2", client.statusAsync(member.address()).join().header().node());
+        }
+    }
+
+    @Test
+    void callsAtTheSameTimeShareTheirConnection() {
+        FakeMember member = cluster.member(2);
+        KvClient client = client();
+
+        var asked = Stream.generate(() -> client.statusAsync(member.address())).limit(200).toList();
+
+        asked.forEach(status -> assertEquals("n2", status.join().header().node()));
+        assertTrue(member.accepted() <= 4, "connections: " + member.accepted());
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.adapter.grpc.relay;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
+import io.quorate.v1.ErrorReason;
+import io.quorate.wire.MemberHeader;
+
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Forwards a call that names another member to that member's peer address. So a client with one
+ * address can ask each member for its status or its snapshots. On the loop.
+ */
+public final class MemberForwarder implements ServerInterceptor {
+
+    private final EventLoop loop;
+    private final LeaderLine line;
+    private final Identity self;
+    private final Supplier<Members> members;
+    private final Function<Metadata, Failures> failures;
+
+    /**
+     * @param failures those of the group that a call names; may throw the call's status
+     */
+    public MemberForwarder(
+            EventLoop loop,
+            LeaderLine line,
+            Identity self,
+            Supplier<Members> members,
+            Function<Metadata, Failures> failures) {
+        this.loop = loop;
+        this.line = line;
+        this.self = self;
+        this.members = members;
+        this.failures = failures;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        String meant = headers.get(MemberHeader.KEY);
+        if (meant == null || meant.equals(self.node().name())) return next.startCall(call, headers);
+        try {
+            return forward(call, meant, failures.apply(headers));
+        } catch (StatusRuntimeException refusal) {
+            call.close(refusal.getStatus(), refusal.getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+    }
+
+    private <Q, A> Relay<Q, A> forward(ServerCall<Q, A> call, String meant, Failures ofGroup) {
+        if (!NodeId.isValid(meant)) {
+            throw Failures.invalid("the header quorate-member is not the id of a member");
+        }
+        if (call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
+            throw Failures.unsupported("a stream is not forwarded to a given member; not done");
+        }
+        var member = new NodeId(meant);
+        LeaderLine.Way way =
+                members.get().find(member).flatMap(line::to).orElseThrow(() -> unreachable(member));
+        call.request(1);
+        return new Relay<>(loop, call, way, ofGroup, self.clusterId(), () -> unreachable(member));
+    }
+
+    private StatusRuntimeException unreachable(NodeId member) {
+        return Failures.status(
+                Status.Code.UNAVAILABLE,
+                self.node() + " cannot reach " + member + "; not done",
+                Failures.notDone(ErrorReason.MEMBER_UNREACHABLE));
+    }
+}
