@@ -9,7 +9,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -41,8 +40,11 @@ final class RocksBatch implements StoreBatch {
     private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
-    private boolean deletesKeys;
-    private Optional<Tidying.Removed> removedChanges = Optional.empty();
+
+    /** A bit for each family, by its ordinal. */
+    private int putFamilies;
+
+    private int deleteFamilies;
 
     /**
      * A batch for families with these ids, by {@link Family#ordinal}.
@@ -71,7 +73,6 @@ final class RocksBatch implements StoreBatch {
     public void delete(Family family, Bytes key) {
         makeRoom((long) RECORD_BYTES_MAX + key.size());
         begin(FAMILY_DELETION, family);
-        deletesKeys |= family == Family.LATEST;
         writeSize(key.size());
         write(key);
     }
@@ -80,12 +81,6 @@ final class RocksBatch implements StoreBatch {
     public void deleteRange(Family family, Bytes from, Bytes to) {
         makeRoom((long) RECORD_BYTES_MAX + from.size() + to.size());
         begin(FAMILY_RANGE_DELETION, family);
-        if (family == Family.CHANGES) {
-            removedChanges =
-                    Optional.of(
-                            new Tidying.Removed(
-                                    Bytes.wrap(from.toArray()), Bytes.wrap(to.toArray())));
-        }
         writeSize(from.size());
         write(from);
         writeSize(to.size());
@@ -98,18 +93,16 @@ final class RocksBatch implements StoreBatch {
         buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
-        deletesKeys = false;
-        removedChanges = Optional.empty();
+        putFamilies = 0;
+        deleteFamilies = 0;
     }
 
-    /** Whether it removes rows of LATEST. */
-    boolean deletesKeys() {
-        return deletesKeys;
+    boolean putsIn(Family family) {
+        return (putFamilies & 1 << family.ordinal()) != 0;
     }
 
-    /** The last range of CHANGES that it removes. */
-    Optional<Tidying.Removed> removedChanges() {
-        return removedChanges;
+    boolean deletesIn(Family family) {
+        return (deleteFamilies & 1 << family.ordinal()) != 0;
     }
 
     /** The batch in RocksDB's form. */
@@ -123,6 +116,8 @@ final class RocksBatch implements StoreBatch {
         buffer[at++] = tag;
         writeSize(familyIds[family.ordinal()]);
         count++;
+        if (tag == FAMILY_VALUE) putFamilies |= 1 << family.ordinal();
+        else deleteFamilies |= 1 << family.ordinal();
     }
 
     private void makeRoom(long more) {

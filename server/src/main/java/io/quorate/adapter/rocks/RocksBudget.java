@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,8 +31,13 @@ public final class RocksBudget {
     /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
     private static final double FILLING_PART = 0.75;
 
-    /** After tidying, its thread rests so many times as long. */
-    private static final int RESTS_A_TIDYING = 9;
+    /** After a step of tidying, its thread rests so many times as long. */
+    private static final int RESTS_A_STEP = 9;
+
+    private static final long REST_NANOS_MAX = 10_000_000_000L;
+
+    /** How often a store is asked whether its tidying is due. */
+    private static final long TIDY_CHECK_NANOS = 1_000_000_000;
 
     private final RocksLimits limits;
     private final OpenFiles files;
@@ -41,14 +46,9 @@ public final class RocksBudget {
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
     private final Executor thread;
     private final Set<RocksStore> untidy = ConcurrentHashMap.newKeySet();
-    private final Executor tidier =
-            new ThreadPoolExecutor(
-                    0,
-                    1,
-                    5,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().name("tidying").daemon().factory());
+    private final ScheduledThreadPoolExecutor tidier =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().name("tidying").daemon().factory());
     private int looks;
 
     /** Exists while a store uses it. */
@@ -76,6 +76,8 @@ public final class RocksBudget {
         this.limits = limits;
         this.files = new OpenFiles(limits.openFilesMax());
         this.thread = thread;
+        tidier.setKeepAliveTime(5, TimeUnit.SECONDS);
+        tidier.allowCoreThreadTimeOut(true);
     }
 
     RocksLimits limits() {
@@ -125,20 +127,39 @@ public final class RocksBudget {
 
     /** Has a store {@link Tidying tidied}. Never waits. */
     void tidySoon(RocksStore store) {
-        if (untidy.add(store)) tidier.execute(() -> tidy(store));
+        tidyAfter(store, TIDY_CHECK_NANOS);
     }
 
+    private void tidyAfter(RocksStore store, long nanos) {
+        if (!untidy.add(store)) return;
+        var _ = tidier.schedule(() -> tidy(store), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** The stores take turns step by step, so that a large one holds no other up. */
     private void tidy(RocksStore store) {
         untidy.remove(store);
         long begun = System.nanoTime();
-        store.tidy();
-        LockSupport.parkNanos(RESTS_A_TIDYING * (System.nanoTime() - begun));
+        Tidying.Progress progress = store.tidyStep();
+        long rest = Math.min(RESTS_A_STEP * (System.nanoTime() - begun), REST_NANOS_MAX);
+        switch (progress) {
+            case MORE -> {
+                if (!store.isShortOfSpace()) LockSupport.parkNanos(rest);
+                tidyAfter(store, 0);
+            }
+            case LATER -> tidySoon(store);
+            case DONE -> {}
+        }
+    }
+
+    /** What all stores have yet to write to their files. */
+    long unflushedBytes() {
+        return stores.stream().mapToLong(RocksStore::unflushedBytes).sum();
     }
 
     private void look() {
         if (stores.size() > 1) flushFullest();
         if (++looks % LOOKS_A_FILL != 0) return;
-        stores.forEach(this::tidySoon);
+        stores.forEach(RocksStore::checkFiles);
         files.count();
         files.divide();
     }

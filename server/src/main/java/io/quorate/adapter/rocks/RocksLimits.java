@@ -6,12 +6,18 @@ package io.quorate.adapter.rocks;
  * @param blockCacheBytes memory for blocks, indexes and filters
  * @param memtableBytes memory for data of all families that is not in files yet; flushes begin well
  *     before this limit
- * @param backgroundJobs flushes and compactions at the same time, each on a thread
+ * @param backgroundJobs flushes and compactions of one store at the same time
  * @param openFilesMax open files, which take a few hundred bytes each; opening one costs as much as
  *     ten gets
  */
 public record RocksLimits(
         long blockCacheBytes, long memtableBytes, int backgroundJobs, int openFilesMax) {
+
+    /**
+     * The compaction threads of the process. A store uses one at a time, and one store at a time is
+     * tidied. So one thread is always left for the compactions that writes wait for.
+     */
+    public static final int COMPACTION_THREADS = 2;
 
     /** For a node on two shared cores. */
     public static final RocksLimits DEFAULT = new RocksLimits(32L << 20, 40L << 20, 2, 2048);

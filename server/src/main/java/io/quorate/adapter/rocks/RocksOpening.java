@@ -40,6 +40,7 @@ final class RocksOpening {
         if (!isNew) requireKnownFamilies(directory);
         RocksStore store = open(directory, budget, listener, RocksDB::open);
         store.ensureFormat();
+        budget.tidySoon(store);
         return store;
     }
 

@@ -63,6 +63,7 @@ public final class RocksStore implements Store {
     private final FlushOptions flushOptions =
             new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
     private final Leases leases = new Leases();
+    private final WriteThrottle throttle = new WriteThrottle(this::delayedRate, System::nanoTime);
     private final AtomicInteger gets = new AtomicInteger();
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
 
@@ -118,21 +119,45 @@ public final class RocksStore implements Store {
 
     @Override
     public boolean write(StoreBatch batch) {
+        if (isThrottled()) return false;
         byte[] serialized = ((RocksBatch) batch).serialized();
         leases.take();
         try (WriteBatch rows = new WriteBatch(serialized)) {
             long begun = System.nanoTime();
             db.write(writeOptions, rows);
             listener.wrote(System.nanoTime() - begun);
+            throttle.written(serialized.length);
             if (tidying.isDueAfter((RocksBatch) batch)) tuning.budget().tidySoon(this);
             tuning.budget().wrote(serialized.length);
             return true;
         } catch (RocksDBException failure) {
-            if (wouldWait(failure)) return false;
-            throw failed("a write", failure);
+            if (!wouldWait(failure)) throw failed("a write", failure);
+            throttle.refused(serialized.length);
+            return false;
         } finally {
             leases.giveBack();
         }
+    }
+
+    @Override
+    public boolean isThrottled() {
+        return throttle.isWaiting();
+    }
+
+    private long delayedRate() {
+        return look((_, _) -> db.getLongProperty("rocksdb.actual-delayed-write-rate")).orElse(0L);
+    }
+
+    @Override
+    public long freeBytes() {
+        if (isStoppedForSpace()) return 0;
+        return Math.max(0, tidying.freeBytes() - tuning.budget().unflushedBytes());
+    }
+
+    /** The size of all memtables. */
+    long unflushedBytes() {
+        return look((_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"))
+                .orElse(0L);
     }
 
     @Override
@@ -147,11 +172,9 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** A view was closed. It showed the writes up to a sequence number. */
-    void forget(RocksView view, long sequence) {
+    /** A view was closed. */
+    void forget(RocksView view) {
         views.remove(view);
-        boolean hasMoreRoom = tidying.waitsForRoom() && views.isEmpty();
-        if (hasMoreRoom || tidying.waitsFor(sequence)) tuning.budget().tidySoon(this);
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -187,7 +210,7 @@ public final class RocksStore implements Store {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             db.flush(flushOptions, List.of(handles));
             checkpoint.createCheckpoint(directory.toString());
-            tuning.budget().tidySoon(this);
+            checkFiles();
             return true;
         } catch (RocksDBException failure) {
             if (isNoSpace(failure)) return false;
@@ -269,8 +292,31 @@ public final class RocksStore implements Store {
         }
     }
 
+    /** Has the small files merged if there are too many. Never waits. */
+    void checkFiles() {
+        tidying.checkFiles();
+        tuning.budget().tidySoon(this);
+    }
+
+    /** Does all {@link Tidying} that is possible now. */
     void tidy() {
         if (!isStoppedForSpace()) attempt(tidying::tidy);
+    }
+
+    /** Does one step of it. If the disk has failed, the next write or flush says so. */
+    Tidying.Progress tidyStep() {
+        if (!leases.tryTake()) return Tidying.Progress.DONE;
+        try {
+            return isStoppedForSpace() ? Tidying.Progress.LATER : tidying.step();
+        } catch (RocksDBException refused) {
+            return Tidying.Progress.LATER;
+        } finally {
+            leases.giveBack();
+        }
+    }
+
+    boolean isShortOfSpace() {
+        return tidying.isShortOfSpace();
     }
 
     /** Returns whether that worked. */

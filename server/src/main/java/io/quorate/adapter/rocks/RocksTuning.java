@@ -9,7 +9,9 @@ import org.rocksdb.CompactionOptionsUniversal;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksObject;
 
 import java.util.ArrayList;
@@ -67,6 +69,7 @@ final class RocksTuning implements AutoCloseable {
 
     /** Options of the whole database. */
     DBOptions database() {
+        Env.getDefault().incBackgroundThreadsIfNeeded(RocksLimits.COMPACTION_THREADS, Priority.LOW);
         DBOptions options = own(new DBOptions());
         options.setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)

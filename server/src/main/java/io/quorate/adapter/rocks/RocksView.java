@@ -25,7 +25,6 @@ final class RocksView implements StoreView {
     private final RocksDB db;
     private final Leases leases;
     private final Snapshot snapshot;
-    private final long sequence;
     private final ReadOptions readOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
@@ -36,7 +35,6 @@ final class RocksView implements StoreView {
         this.db = db;
         this.leases = leases;
         this.snapshot = db.getSnapshot();
-        this.sequence = snapshot.getSequenceNumber();
         this.readOptions = new ReadOptions().setSnapshot(snapshot);
     }
 
@@ -77,7 +75,7 @@ final class RocksView implements StoreView {
         if (!leases.tryTake()) return;
         try {
             release();
-            store.forget(this, sequence);
+            store.forget(this);
         } finally {
             leases.giveBack();
         }

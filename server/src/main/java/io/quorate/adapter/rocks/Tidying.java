@@ -1,15 +1,11 @@
 package io.quorate.adapter.rocks;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.store.Family;
 
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SizeApproximationFlag;
-import org.rocksdb.Slice;
 import org.rocksdb.SstFileMetaData;
 
 import java.io.File;
@@ -17,20 +13,35 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * The compactions of one store that RocksDB does not begin by itself. It compacts only while it is
  * written to, so an idle store would keep the space of removed rows. And it never merges the files
- * of CHANGES, which do not overlap, so each flush would leave one more. One thread at a time
- * tidies.
+ * of CHANGES, which do not overlap, so each flush would leave one more.
+ *
+ * <p>A family that may have garbage gets a pass: a {@link GarbageScan} in steps, with a compaction
+ * of each range that is worth it. One thread at a time tidies, and any thread may report a reason.
  */
 final class Tidying implements AutoCloseable {
 
-    /** Less removed history is not worth a flush. */
-    private static final long REMOVED_BYTES_MIN = 16 << 20;
+    /** What is left after a step. */
+    enum Progress {
+        /** Another step can follow at once. */
+        MORE,
+        /** A pass waits for its time, for a view, or for free space. */
+        LATER,
+        DONE
+    }
 
-    /** LATEST is written anew only for removed history of this part of its size. */
-    private static final int PARTS_OF_LATEST = 4;
+    /** The least time from a pass of a family to its next. */
+    private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
+
+    /** That pause is also so many times as long as the pass has worked. */
+    private static final int PAUSES_A_PASS = 30;
+
+    /** With less free space, passes after deletes neither pause nor rest. */
+    private static final long SHORT_BYTES = 256 << 20;
 
     /** Half of the size of the files that a compaction makes. */
     private static final long SMALL_FILE_BYTES_MAX = 32 << 20;
@@ -42,114 +53,195 @@ final class Tidying implements AutoCloseable {
     private static final long STEP_BYTES_MAX = 2L << 30;
 
     /** What tidying leaves free for flushes and the journal. */
-    private static final long FREE_BYTES_MIN = 32 << 20;
-
-    /** A range of CHANGES that has no rows any more, without its end. */
-    record Removed(Bytes from, Bytes to) {
-
-        /** History goes in ranges that follow each other. A ring has live rows between its own. */
-        Removed then(Removed next) {
-            return next.from.equals(to) ? new Removed(from, next.to) : next;
-        }
-    }
+    private static final long FREE_BYTES_MIN = 8 << 20;
 
     private final RocksDB db;
     private final File directory;
-    private final ColumnFamilyHandle changes;
-    private final ColumnFamilyHandle latest;
+    private final List<Passes> families;
+    private final Passes changes;
     private final CompactRangeOptions options =
             new CompactRangeOptions()
                     .setExclusiveManualCompaction(false)
                     .setBottommostLevelCompaction(
                             CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
 
-    private volatile Removed removed = new Removed(Bytes.EMPTY, Bytes.EMPTY);
-
-    /** Nobody knows what was deleted before the store was opened. */
-    private volatile boolean hasDeletedKeys = true;
-
-    /** RocksDB's sequence number after the last removal. */
-    private volatile long removedAt;
-
-    private volatile boolean waitsForRoom;
-    private long reclaimedBytes;
+    private volatile boolean mayHaveSmallFiles = true;
 
     Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        this.changes = handles[Family.CHANGES.ordinal()];
-        this.latest = handles[Family.LATEST.ordinal()];
+        // History first, because its compaction needs next to no space.
+        this.families =
+                Stream.of(Family.CHANGES, Family.HISTORY, Family.LATEST, Family.META)
+                        .map(family -> new Passes(family, handles[family.ordinal()]))
+                        .toList();
+        this.changes = families.getFirst();
         // RocksDB makes the flag at its first use, and must have it before a compaction begins.
         options.setCanceled(false);
     }
 
-    /** Notes what a written batch has removed. Returns whether there may be space to give back. */
+    /** Notes what a written batch may have left behind. Returns whether there is a new reason. */
     boolean isDueAfter(RocksBatch batch) {
-        if (batch.deletesKeys()) hasDeletedKeys = true;
-        if (batch.removedChanges().isEmpty()) return false;
-        removedAt = db.getLatestSequenceNumber();
-        removed = removed.then(batch.removedChanges().get());
-        return true;
+        boolean isNew = false;
+        for (Passes of : families) {
+            boolean deletes = batch.deletesIn(of.family);
+            boolean mayOverwrite = batch.putsIn(of.family) && of != changes;
+            if (deletes) of.hasDeletes = true;
+            if (of.isWanted || !(deletes || mayOverwrite)) continue;
+            of.isWanted = true;
+            isNew = true;
+        }
+        return isNew;
     }
 
-    /** Whether a view with this sequence number may show removed rows, and so keeps their space. */
-    boolean waitsFor(long sequence) {
-        return sequence < removedAt;
+    /** The store may have been flushed many times. */
+    void checkFiles() {
+        mayHaveSmallFiles = true;
     }
 
-    /** Whether LATEST waits for room on the disk. It needs less while no view is open. */
-    boolean waitsForRoom() {
-        return waitsForRoom;
+    /** Whether the disk is nearly full. */
+    boolean isShortOfSpace() {
+        return freeBytes() < SHORT_BYTES;
     }
 
-    /** Does what is worth doing now. Waits for the disk. */
+    /** A file system that gives no figures counts as having room. */
+    long freeBytes() {
+        long free = directory.getUsableSpace();
+        return free == 0 && directory.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
+    }
+
+    /** Does one bounded piece of what is due. Waits for the disk. */
+    Progress step() throws RocksDBException {
+        for (Passes of : families) {
+            if (of.isDue() && of.step()) return Progress.MORE;
+        }
+        if (mayHaveSmallFiles) {
+            mayHaveSmallFiles = false;
+            if (mergeSmallFiles()) checkFiles();
+            return Progress.MORE;
+        }
+        return families.stream().anyMatch(of -> of.isWanted) ? Progress.LATER : Progress.DONE;
+    }
+
+    /** Does all that is possible now, without pauses. */
     void tidy() throws RocksDBException {
-        Removed range = removed;
-        if (!isRemovalInView()) reclaim(range.from().toArray(), range.to().toArray());
+        for (Passes of : families) {
+            while (of.step() && of.isUnderWay) {}
+        }
         while (mergeSmallFiles()) {}
     }
 
-    /** A compaction would write the removed rows anew for such a view, and free nothing. */
-    private boolean isRemovalInView() throws RocksDBException {
-        long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
-        return oldest > 0 && waitsFor(oldest);
+    /** The passes over one family. */
+    private final class Passes {
+        private final Family family;
+        private final ColumnFamilyHandle handle;
+        private final GarbageScan scan;
+
+        /** Nobody knows what was removed before the store was opened. */
+        private volatile boolean isWanted = true;
+
+        private volatile boolean hasDeletes;
+        private boolean isUnderWay;
+
+        /** The next pass waits for the views before this sequence number; 0 if it is not set. */
+        private long awaitedSequence;
+
+        private byte[] next = GarbageScan.FIRST;
+        private long workedNanos;
+        private long endedNanos = System.nanoTime();
+
+        Passes(Family family, ColumnFamilyHandle handle) {
+            this.family = family;
+            this.handle = handle;
+            this.scan = new GarbageScan(db, handle);
+        }
+
+        boolean isDue() {
+            if (isUnderWay || !isWanted) return isUnderWay;
+            long pause = Math.max(PAUSE_NANOS_MIN, PAUSES_A_PASS * workedNanos);
+            return System.nanoTime() - endedNanos >= pause || (hasDeletes && isShortOfSpace());
+        }
+
+        /** Returns false if it waits for a view. */
+        boolean step() throws RocksDBException {
+            if (!isUnderWay && !begin()) return false;
+            long begun = System.nanoTime();
+            // A step that fails ends its pass.
+            isUnderWay = false;
+            try {
+                GarbageScan.Usage range = scan.next(next);
+                if (range.isWorthCompacting()) compact(range);
+                next = range.to;
+                // History is removed from its front, so a long stretch of live rows ends the
+                // search.
+                boolean isRestLive = this == changes && !range.isWorthCompacting();
+                isUnderWay = !range.isLast() && !isRestLive;
+                return true;
+            } finally {
+                endedNanos = System.nanoTime();
+                workedNanos += endedNanos - begun;
+            }
+        }
+
+        /** A compaction would write the removed rows anew for an older view, and free nothing. */
+        private boolean begin() throws RocksDBException {
+            if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();
+            if (oldestView() < awaitedSequence) return false;
+            awaitedSequence = 0;
+            isWanted = false;
+            hasDeletes = false;
+            next = GarbageScan.FIRST;
+            workedNanos = 0;
+            return true;
+        }
+
+        private void compact(GarbageScan.Usage range) throws RocksDBException {
+            double livePart = (double) range.liveBytes / range.storedBytes;
+            boolean isFreed = false;
+            try {
+                if (!hasRoomFor((long) (livePart * bytesOfFilesAround(range)))) return;
+                boolean isInView = oldestView() < db.getLatestSequenceNumber();
+                db.compactRange(handle, range.from, range.to, options);
+                isFreed = !isInView;
+            } finally {
+                if (!isFreed) isWanted = true;
+            }
+        }
+
+        /** The size of all that lies between the ends of the files that reach into a range. */
+        private long bytesOfFilesAround(GarbageScan.Usage range) {
+            byte[] from = range.from;
+            byte[] to = range.to;
+            for (SstFileMetaData file : files().toList()) {
+                if (isBefore(file.largestKey(), range.from)) continue;
+                if (isBefore(range.to, file.smallestKey())) continue;
+                if (isBefore(file.smallestKey(), from)) from = file.smallestKey();
+                if (isBefore(to, file.largestKey())) to = file.largestKey();
+            }
+            return scan.storedBytes(from, to);
+        }
+
+        private Stream<SstFileMetaData> files() {
+            return db.getColumnFamilyMetaData(handle).levels().stream()
+                    .flatMap(level -> level.files().stream());
+        }
     }
 
-    /** A deleted value is in both families: as a removed change, and below its key's tombstone. */
-    private void reclaim(byte[] from, byte[] to) throws RocksDBException {
-        long bytes = to.length == 0 ? 0 : bytesOfChanges(from, to);
-        if (bytes >= REMOVED_BYTES_MIN) {
-            db.compactRange(changes, from, to, options);
-            reclaimedBytes += bytes;
-        }
-        if (!hasDeletedKeys || reclaimedBytes == 0) return;
-        long ofLatest = db.getLongProperty(latest, "rocksdb.live-sst-files-size");
-        // Before the look at the room, so that a view that closes meanwhile is not missed.
-        waitsForRoom = reclaimedBytes >= ofLatest / PARTS_OF_LATEST;
-        if (!waitsForRoom || !hasRoomFor(ofLatest)) return;
-        waitsForRoom = false;
-        hasDeletedKeys = false;
-        reclaimedBytes = 0;
-        db.compactRange(latest, null, null, options);
+    private static boolean isBefore(byte[] one, byte[] other) {
+        return Arrays.compareUnsigned(one, other) < 0;
+    }
+
+    /** The sequence number of the oldest view; the highest possible value if there is none. */
+    private long oldestView() throws RocksDBException {
+        long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        return oldest > 0 ? oldest : Long.MAX_VALUE;
     }
 
     /** A view's cursor keeps all old files until it is closed, so then no step frees any. */
     private boolean hasRoomFor(long bytes) throws RocksDBException {
-        boolean hasNoFigures = directory.getTotalSpace() == 0;
         boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;
         long needed = hasViews ? bytes : Math.min(bytes, STEP_BYTES_MAX);
-        return hasNoFigures || directory.getUsableSpace() > needed + FREE_BYTES_MIN;
-    }
-
-    private long bytesOfChanges(byte[] first, byte[] end) {
-        try (var from = new Slice(first);
-                var to = new Slice(end)) {
-            return db.getApproximateSizes(
-                            changes,
-                            List.of(new Range(from, to)),
-                            SizeApproximationFlag.INCLUDE_FILES,
-                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
-        }
+        return freeBytes() > needed + FREE_BYTES_MIN;
     }
 
     /**
@@ -165,19 +257,22 @@ final class Tidying implements AutoCloseable {
                         .filter(files -> files.size() == MERGED_FILES)
                         .min(Comparator.comparingLong(this::bytesSpannedBy))
                         .orElseThrow();
-        if (!hasRoomFor(bytesSpannedBy(closest))) return false;
+        if (isShortOfSpace() || !hasRoomFor(bytesSpannedBy(closest))) return false;
         db.compactRange(
-                changes, closest.getFirst().smallestKey(), closest.getLast().largestKey(), options);
+                changes.handle,
+                closest.getFirst().smallestKey(),
+                closest.getLast().largestKey(),
+                options);
         return smallFiles().size() < small.size();
     }
 
     private long bytesSpannedBy(List<SstFileMetaData> files) {
-        return bytesOfChanges(files.getFirst().smallestKey(), files.getLast().largestKey());
+        return changes.scan.storedBytes(
+                files.getFirst().smallestKey(), files.getLast().largestKey());
     }
 
     private List<SstFileMetaData> smallFiles() {
-        return db.getColumnFamilyMetaData(changes).levels().stream()
-                .flatMap(level -> level.files().stream())
+        return changes.files()
                 .filter(file -> file.size() <= SMALL_FILE_BYTES_MAX)
                 .sorted(Comparator.comparing(SstFileMetaData::smallestKey, Arrays::compareUnsigned))
                 .toList();

@@ -255,6 +255,7 @@ public final class KeyValueMachine {
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
         events.clear();
+        if (store.isThrottled()) return Optional.empty();
         tables.forEach(StateTable::begin);
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();

@@ -31,6 +31,19 @@ public interface Store extends AutoCloseable {
      */
     boolean write(StoreBatch batch);
 
+    /** Whether {@link #write} would refuse any batch now, so that none is worth filling. */
+    default boolean isThrottled() {
+        return false;
+    }
+
+    /**
+     * About how much of the disk is free once all stores on it are flushed; the highest possible
+     * value if the disk has no limit. May ask the file system.
+     */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Tries to {@link #write} once, and then gives the batch's memory back. */
     default boolean writeAndClear(StoreBatch batch) {
         boolean isWritten = write(batch);

@@ -12,12 +12,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.Env;
+import org.rocksdb.Priority;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -81,6 +87,79 @@ final class TidyingTest {
         awaitSpace();
         assertEquals(Optional.of(MIB), store.get(Family.LATEST, key(0)));
         assertEquals(Optional.of(MIB), store.get(Family.CHANGES, key(VALUES - 1)));
+    }
+
+    /** As in a quorum keyspace, and after the deletion of a keyspace: no history is removed. */
+    @Test
+    void deletesAloneGiveTheirSpaceBack() {
+        fill(Family.LATEST);
+        for (int i = 1; i < VALUES; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.delete(Family.LATEST, key));
+        }
+        awaitSpace();
+        assertEquals(Optional.of(MIB), store.get(Family.LATEST, key(0)));
+    }
+
+    @Test
+    void smallerValuesGiveTheSpaceOfLargerOnesBackAlsoAfterARestart() throws IOException {
+        fill(Family.LATEST);
+        for (int i = 0; i < VALUES; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(Family.LATEST, key, key));
+        }
+        store.flush();
+        store.close();
+        store = RocksStore.open(directory);
+        awaitSpace();
+        assertEquals(Optional.of(key(1)), store.get(Family.LATEST, key(1)));
+    }
+
+    /** A ring removes one range of changes and one of hints for each replica. */
+    @ParameterizedTest
+    @EnumSource(names = {"CHANGES", "HISTORY"})
+    void allRemovedRangesOfABatchAreGivenBack(Family family) {
+        fill(family);
+        write(
+                batch -> {
+                    batch.deleteRange(family, key(1), key(VALUES - 2));
+                    batch.deleteRange(family, key(VALUES - 1), key(VALUES));
+                });
+        store.tidy();
+        assertTrue(store.bytes() < 3 << 20, store.bytes() + " bytes");
+    }
+
+    /** The estimate of what rows need must not take their keys or the index for garbage. */
+    @ParameterizedTest
+    @CsvSource({"8, 0, 800000", "8000, 0, 3000", "200, 100, 100000"})
+    void aStoreWithoutGarbageIsNotWrittenAnew(int keyBytes, int valueBytes, int rows)
+            throws IOException {
+        var random = new Random(1);
+        write(
+                batch -> {
+                    for (int i = 0; i < rows; i++) {
+                        byte[] key = new byte[keyBytes];
+                        random.nextBytes(key);
+                        batch.put(Family.LATEST, Bytes.wrap(key), MIB.slice(0, valueBytes));
+                    }
+                });
+        store.flush();
+        Set<Path> before = tableFiles();
+        store.tidy();
+        assertEquals(before, tableFiles());
+    }
+
+    private void fill(Family family) {
+        for (int i = 0; i < VALUES; i++) {
+            Bytes key = key(i);
+            write(batch -> batch.put(family, key, MIB));
+        }
+        store.flush();
+    }
+
+    @Test
+    void aThreadIsLeftForOtherStoresWhileOneIsTidied() {
+        assertTrue(Env.getDefault().getBackgroundThreads(Priority.LOW) >= 2);
     }
 
     /** As the view of a scrub, which may be open for an hour. */
