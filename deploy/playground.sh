@@ -154,6 +154,7 @@ start_node() {
         --client-listen "127.0.0.1:$(client_port "$i")" \
         --peer-listen "127.0.0.1:$(peer_port "$i")" \
         --http-listen "127.0.0.1:$(http_port "$i")" \
+        --history-keep "${KVD_HISTORY_KEEP:-24h}" \
         --initial-cluster "$members" </dev/null >>"$root/n$i.log" 2>&1 9>&- &
     echo $! >"$root/n$i.pid"
     started+=("$i")

@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.GroupReading;
 import io.quorate.adapter.metrics.RingReading;
+import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
@@ -21,6 +22,7 @@ import io.quorate.replica.node.Steward;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +37,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -60,6 +63,9 @@ final class Hosting implements Steward.Host, Holdings {
     /** Those that have moved out, and are not closed yet. */
     private final Queue<Hosted> leaving = new ConcurrentLinkedQueue<>();
 
+    private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
+    private final HistoryAlarm historyAlarm = new HistoryAlarm();
+
     private volatile Roster wanted;
     private Roster stored;
 
@@ -79,6 +85,20 @@ final class Hosting implements Steward.Host, Holdings {
         boolean areDeleted = deleteEnded();
         for (Home home : stored.directory().homes()) hold(home, log);
         if (!areDeleted) tryAgain();
+        node.get().metrics().watchHistory(historyAlarm::isRaised);
+        long period = HistoryAlarm.PERIOD.toNanos();
+        var _ = thread.scheduleWithFixedDelay(this::checkHistory, 0, period, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkHistory() {
+        File disk = dataDir().toFile();
+        if (disk.getTotalSpace() == 0) return;
+        long bytes =
+                held(HostedGroup.class)
+                        .flatMap(group -> group.storeFigures().stream())
+                        .mapToLong(RocksFigures::historyBytes)
+                        .sum();
+        historyAlarm.check(bytes, disk.getUsableSpace());
     }
 
     private Path dataDir() {
@@ -113,8 +133,13 @@ final class Hosting implements Steward.Host, Holdings {
     }
 
     private void tryAgain() {
-        if (!thread.getQueue().isEmpty()) return;
-        var _ = thread.schedule(this::catchUp, AGAIN.toNanos(), TimeUnit.NANOSECONDS);
+        if (isRetryPlanned.getAndSet(true)) return;
+        Runnable retry =
+                () -> {
+                    isRetryPlanned.set(false);
+                    catchUp();
+                };
+        var _ = thread.schedule(retry, AGAIN.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void moveOutEnded() {

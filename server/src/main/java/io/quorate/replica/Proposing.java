@@ -11,6 +11,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
+import io.quorate.core.state.KeyValueMachine;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class Proposing implements Timed {
      */
     private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
 
+    private final KeyValueMachine state;
     private final Clocking clocking;
 
     private final Observer observer;
@@ -39,7 +41,8 @@ final class Proposing implements Timed {
     /** The number of the replica's own commands that are under way. */
     private int own;
 
-    Proposing(Clocking clocking, Observer observer) {
+    Proposing(KeyValueMachine state, Clocking clocking, Observer observer) {
+        this.state = state;
         this.clocking = clocking;
 
         this.observer = observer;
@@ -110,20 +113,24 @@ final class Proposing implements Timed {
     /**
      * The writes to propose at the end of the turn; empty if there are none.
      *
-     * @param obstacle what keeps this node from proposing; all waiting callers get this failure
+     * @param obstacle what keeps this node from proposing; all waiting callers get this failure,
+     *     but a full disk still takes what frees space
      */
     Optional<Input.Propose> propose(long nowNanos, Optional<Failure> obstacle) {
         clocking.look(nowNanos);
         if (gathered.isEmpty()) return Optional.empty();
         List<Arrival.Write> taken = gathered;
         gathered = new ArrayList<>();
-        if (obstacle.isPresent()) {
+        Optional<ReservePolicy> reserve =
+                obstacle.filter(Failure.NoSpace.class::isInstance)
+                        .map(_ -> new ReservePolicy(state));
+        if (obstacle.isPresent() && reserve.isEmpty()) {
             observer.failed(obstacle.get(), taken.size());
             for (Arrival.Write write : taken) write.answer().failed(obstacle.get());
             return Optional.empty();
         }
         List<Proposal> proposals = new ArrayList<>(taken.size() + 1);
-        for (Arrival.Write write : admitted(nowNanos, taken)) {
+        for (Arrival.Write write : admitted(nowNanos, taken, reserve)) {
             long request = ++lastRequest;
             pending.proposed(request, write.answer());
             proposals.add(new Proposal(request, write.command()));
@@ -135,13 +142,16 @@ final class Proposing implements Timed {
      * The writes that may be proposed, in order. If one depends on the time, an entry with the time
      * comes first. The refusal of one may forbid later ones, so each is judged in its turn.
      */
-    private List<Arrival.Write> admitted(long nowNanos, List<Arrival.Write> writes) {
+    private List<Arrival.Write> admitted(
+            long nowNanos, List<Arrival.Write> writes, Optional<ReservePolicy> reserve) {
         List<Arrival.Write> admitted = new ArrayList<>(writes.size() + 1);
         int timed = 0;
         for (Arrival.Write write : writes) {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
             Optional<Failure> obstacle =
                     isTimed ? clocking.whyNotTimed(nowNanos) : Optional.empty();
+            if (reserve.isPresent() && obstacle.isEmpty())
+                obstacle = reserve.get().whyNot(write.command(), size() + admitted.size());
             if (!write.answer().mayBeDone()) obstacle = Optional.of(new Failure.OutOfTurn());
             if (obstacle.isPresent()) {
                 observer.failed(obstacle.get(), 1);

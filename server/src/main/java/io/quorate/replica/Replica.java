@@ -80,7 +80,7 @@ public final class Replica implements Resident {
         this.clocking = new Clocking(bearings, state);
         this.serving = new Serving(bearings, state);
         this.solitude = new Solitude(bearings);
-        this.writes = new Proposing(clocking, ports.observer());
+        this.writes = new Proposing(state, clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
         // The node's other groups wait for the directory in group 1.
@@ -241,6 +241,8 @@ public final class Replica implements Resident {
             case Arrival.JournalRoom room -> {
                 fitness.room(nowNanos, room.hasRoom());
                 compaction.room(room.hasRoom());
+                if (room.hasRoom()) digests.resumeScrubs();
+                else digests.pauseScrubs();
             }
             case Arrival.DiskStall _ -> {}
             case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());

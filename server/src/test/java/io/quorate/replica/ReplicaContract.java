@@ -4,11 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Command.Order;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Recovered;
+import io.quorate.core.store.Store;
 
 import org.junit.jupiter.api.Test;
 
@@ -237,6 +244,68 @@ abstract class ReplicaContract {
         WriteRecord taken = cluster.put(leader, "k", "w");
         cluster.runUntil("an answer", taken::isAnswered);
         assertTrue(taken.isDone());
+    }
+
+    /** etcd-io/etcd#7986. */
+    @Test
+    void aFullDiskTakesWhatFreesSpaceAndKeepsItsLastRoomForCompactions() {
+        ReplicaCluster cluster = cluster();
+        for (String key : List.of("a", "b", "c")) cluster.putSurely(key, "v");
+        ReplicaMember leader = cluster.leader();
+        leader.post(new Arrival.JournalRoom(false));
+        var noSpace = Optional.of(new Failure.NoSpace());
+        var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("a"), Bytes.EMPTY);
+
+        leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
+        assertTrue(write(cluster, new Command.RegisterClient(1L << 40, Order.ANY)).isDone());
+        assertTrue(write(cluster, delete("a")).isDone());
+        assertTrue(write(cluster, txn(delete("b"))).isDone());
+        assertEquals(noSpace, write(cluster, txn(txn(put))).failure());
+        assertEquals(
+                noSpace,
+                write(cluster, new Command.Once(1, 1, 1, CommandCodec.encode(put))).failure());
+
+        leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN - 1);
+        assertEquals(noSpace, write(cluster, delete("c")).failure());
+        assertTrue(write(cluster, new Command.DeleteKeyspace(7)).isDone());
+        assertEquals(
+                Optional.of(new Outcome.Compacted(5, 5)),
+                write(cluster, new Command.Compact(5)).outcome());
+
+        leader.liveStore().leaveFree(0);
+        assertEquals(noSpace, write(cluster, new Command.Compact(5)).failure());
+    }
+
+    @Test
+    void aFullDiskTakesOnlyAFewDeletesAtOnce() {
+        ReplicaCluster cluster = cluster();
+        cluster.putSurely("k", "v");
+        cluster.leader().post(new Arrival.JournalRoom(false));
+        List<WriteRecord> deletes = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            deletes.add(new WriteRecord());
+            cluster.leader()
+                    .post(new Arrival.Write(CommandCodec.encode(delete("k")), deletes.getLast()));
+        }
+        cluster.runUntil("answers", () -> deletes.stream().allMatch(WriteRecord::isAnswered));
+        assertEquals(
+                ReservePolicy.DELETES_IN_FLIGHT_MAX,
+                deletes.stream().filter(WriteRecord::isDone).count());
+    }
+
+    private static Command.Delete delete(String key) {
+        return new Command.Delete(Keyspaces.DEFAULT, Bytes.utf8(key));
+    }
+
+    private static Command.Txn txn(Operation only) {
+        return new Command.Txn(List.of(), List.of(only), List.of());
+    }
+
+    private static WriteRecord write(ReplicaCluster cluster, Command command) {
+        var write = new WriteRecord();
+        cluster.leader().post(new Arrival.Write(CommandCodec.encode(command), write));
+        cluster.runUntil("an answer", write::isAnswered);
+        return write;
     }
 
     @Test

@@ -24,6 +24,9 @@ final class AheadThread implements Ahead, AutoCloseable {
     /** How long it waits between two attempts or checks. */
     static final long RETRY_NANOS = 500_000_000L;
 
+    /** It also checks after so many bytes, because fast writers would use the reserve up. */
+    private static final long CHECK_BYTES = 2 << 20;
+
     private final Spares spares;
     private final Reserve reserve;
     private final Runnable wake;
@@ -33,6 +36,7 @@ final class AheadThread implements Ahead, AutoCloseable {
     private volatile boolean isFailing;
     private volatile boolean isClosed;
     private volatile Throwable fault;
+    private long uncheckedBytes;
 
     /**
      * @param wake called when there is a result
@@ -62,6 +66,14 @@ final class AheadThread implements Ahead, AutoCloseable {
     @Override
     public boolean isFailing() {
         return isFailing;
+    }
+
+    /** The journal has written a batch. Called on its thread. */
+    void wrote(long bytes) {
+        uncheckedBytes += bytes;
+        if (uncheckedBytes < CHECK_BYTES) return;
+        uncheckedBytes = 0;
+        LockSupport.unpark(thread);
     }
 
     /** The failure that ended the thread, if there was one. */

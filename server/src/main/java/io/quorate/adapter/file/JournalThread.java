@@ -128,6 +128,7 @@ public final class JournalThread implements AutoCloseable {
         work.force();
         long forced = System.nanoTime();
         Staged done = batch.get();
+        ahead.wrote(done.bytes());
         listener.wrote(done.persists(), done.bytes(), staged - began, forced - staged);
         return true;
     }

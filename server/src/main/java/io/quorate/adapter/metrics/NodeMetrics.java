@@ -16,6 +16,7 @@ import io.quorate.replica.ReplicaStatus;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -94,6 +95,14 @@ public final class NodeMetrics implements AutoCloseable {
     public void watchLog(LongSupplier unread, LongSupplier suppressed) {
         droppedLines("unread", unread);
         droppedLines("rate", suppressed);
+    }
+
+    /** Connects the warning that history fills the disk. */
+    public void watchHistory(BooleanSupplier isHigh) {
+        meters.gauge(
+                "quorate.disk.history.high",
+                "1 while history has taken a quarter of the space that it could take",
+                () -> isHigh.getAsBoolean() ? 1 : 0);
     }
 
     private void droppedLines(String reason, LongSupplier count) {

@@ -47,6 +47,12 @@ public record RocksFigures(
             long memtableBytes,
             long compactionPendingBytes) {}
 
+    /** The size of the files that hold the history of a consensus group. */
+    public long historyBytes() {
+        return families.get(Family.CHANGES.ordinal()).fileBytes()
+                + families.get(Family.HISTORY.ordinal()).fileBytes();
+    }
+
     /** The figures of a store; empty if it is closed. */
     static Optional<RocksFigures> of(RocksStore store) {
         return store.look(RocksFigures::read);

@@ -399,6 +399,11 @@ public final class KeyValueMachine {
         return store.bytes();
     }
 
+    /** See {@link Store#freeBytes}. */
+    public long freeBytes() {
+        return store.freeBytes();
+    }
+
     /** A view of the current state. Any thread may read it, and has to close it. */
     public KeyValueView view() {
         return new KeyValueView(store.view(), applied, revision(), history.revision(), digest());

@@ -255,7 +255,7 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /** Whether deleted keyspaces have rows to remove. Not to be called during a batch. */
-    boolean hasDeleted() {
+    public boolean hasDeleted() {
         return !keepsDeleted && !deleted.isEmpty();
     }
 

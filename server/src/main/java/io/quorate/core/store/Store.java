@@ -17,6 +17,9 @@ import java.util.Optional;
  */
 public interface Store extends AutoCloseable {
 
+    /** A full disk takes deletes down to so many {@link #freeBytes}. Compactions need the rest. */
+    long DELETES_FREE_BYTES_MIN = 32 << 20;
+
     /** The current value of a row. */
     Optional<Bytes> get(Family family, Bytes key);
 

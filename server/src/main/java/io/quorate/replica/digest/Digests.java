@@ -349,6 +349,15 @@ public final class Digests implements Timed {
         else collecting.take(message.index(), from, message.said());
     }
 
+    /** The disk is full, and a scrub's view would keep the space of removed rows. */
+    public void pauseScrubs() {
+        scrub.pause();
+    }
+
+    public void resumeScrubs() {
+        scrub.resume();
+    }
+
     /** A piece of a scrub was read. */
     public void read(long nowNanos, DigestScan scan, Scrubbing.Progress progress) {
         scrub.read(nowNanos, scan, progress);

@@ -47,6 +47,7 @@ final class Scrub implements Timed {
     private final Share scans;
     private Optional<Run> run = Optional.empty();
     private boolean hasRun;
+    private boolean isPaused;
     private long endedNanos;
 
     /**
@@ -75,7 +76,7 @@ final class Scrub implements Timed {
 
     @Override
     public void tick(long nowNanos) {
-        if (limits.scrubBytesPerSecond() == 0) return;
+        if (isPaused || limits.scrubBytesPerSecond() == 0) return;
         if (run.isEmpty()) {
             if (hasRun && nowNanos - endedNanos < limits.scrubPauseNanos()) return;
             if (state.applied().index() == 0) return;
@@ -91,7 +92,7 @@ final class Scrub implements Timed {
 
     @Override
     public void arm(Alarm alarm) {
-        if (limits.scrubBytesPerSecond() == 0 || state.applied().index() == 0) return;
+        if (isPaused || limits.scrubBytesPerSecond() == 0 || state.applied().index() == 0) return;
         if (scans.room() == 0) alarm.after(WAIT_NANOS);
         else if (!hasRun) alarm.atOnce();
         else if (run.isEmpty()) alarm.at(endedNanos + limits.scrubPauseNanos());
@@ -140,5 +141,15 @@ final class Scrub implements Timed {
         run = Optional.empty();
         scans.hold(0);
         hasRun = false;
+    }
+
+    /** Gives up the current scrub, and begins none until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+        if (run.isPresent()) breakOff();
+    }
+
+    void resume() {
+        isPaused = false;
     }
 }

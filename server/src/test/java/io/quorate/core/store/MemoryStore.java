@@ -26,6 +26,7 @@ public final class MemoryStore implements Store {
     private AtomicInteger views = new AtomicInteger();
 
     private boolean stalled;
+    private long freeBytes = Long.MAX_VALUE;
     private boolean closed;
 
     private static Map<Family, NavigableMap<Bytes, Bytes>> empty() {
@@ -124,6 +125,16 @@ public final class MemoryStore implements Store {
         durable = rows;
         shared = true;
         return true;
+    }
+
+    /** Says how much of its disk is free from now on. */
+    public void leaveFree(long bytes) {
+        freeBytes = bytes;
+    }
+
+    @Override
+    public long freeBytes() {
+        return freeBytes;
     }
 
     @Override

@@ -50,6 +50,31 @@ class ScrubTest {
         assertEquals(1, other.room());
     }
 
+    /** Its view would keep the space of removed rows for as long as it reads. */
+    @Test
+    void givesWayWhileTheDiskIsFull() {
+        var state = new KeyValueMachine(new MemoryStore(), 0);
+        state.apply(List.of(Entry.noOp(1, 1)));
+        Queue<DigestScan> asked = new ArrayDeque<>();
+        DigestLimits limits = DigestLimits.defaults(ROW_BYTES);
+        var scrub =
+                new Scrub(
+                        state,
+                        (scan, _) -> asked.add(scan),
+                        limits,
+                        limits.newScrubRate(),
+                        Share.of(1),
+                        _ -> {});
+        scrub.tick(0);
+        scrub.pause();
+        scrub.read(1, asked.remove(), Scrubbing.Progress.MORE);
+        scrub.tick(2);
+        assertEquals(0, asked.size());
+        scrub.resume();
+        scrub.tick(3);
+        assertEquals(1, asked.size());
+    }
+
     /** A row is read whole, however much larger it is than a piece of work. */
     @Test
     void readsLargeRowsNoFasterThanSmallOnes() {
