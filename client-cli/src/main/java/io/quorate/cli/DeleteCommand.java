@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 @Command(
@@ -54,19 +55,28 @@ final class DeleteCommand extends WriteCommand {
             description = "Refuse what is too large for one change, and delete nothing.")
     private boolean isAtomic;
 
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description =
+                    "In a quorum keyspace: how many replicas are asked what to delete."
+                            + " Default: its own R, or W if that is less")
+    private Optional<Integer> r;
+
     @Mixin private WriteQuorum writeQuorum;
 
     @Mixin private SeenOption seen;
 
     @Override
     QuorumOptions quorum() {
-        return writeQuorum.options();
+        return r.map(writeQuorum.options()::withR).orElseGet(writeQuorum::options);
     }
 
     @Override
     int run(Kv store, Streams streams) throws IOException {
         Keys unwanted = named.keys();
         if (seen.context().isPresent()) {
+            refuse("with --seen", "--r");
             if (!(unwanted instanceof Keys.One(Bytes key)) || !more.isEmpty()) {
                 throw usage("--seen takes one key");
             }

@@ -76,6 +76,7 @@ final class HostedRing implements Hosted {
                         states.work(),
                         change -> node.steward().rings().ask(id, change),
                         System::currentTimeMillis,
+                        node.loop()::pausedNanos,
                         note -> LOG.info("{} ring={}", note, id.value()));
         this.resident =
                 new QuorumResident(

@@ -188,6 +188,9 @@ public sealed interface Arrival {
     /** Something happened to a watch. */
     record OfWatch(WatchSignal signal) implements Arrival {}
 
+    /** The node will stop. A ring takes no more writes from other members. */
+    record Drain() implements Arrival {}
+
     /** The node is stopping. The replica answers all waiting requests and refuses new ones. */
     record Stop() implements Arrival {}
 }

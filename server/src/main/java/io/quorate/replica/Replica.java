@@ -249,6 +249,7 @@ public final class Replica implements Resident {
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
             case Arrival.RingCall call -> call.refuse(new Failure.NoState());
             case Arrival.AroundRing _ -> {}
+            case Arrival.Drain _ -> {}
             case Arrival.Stop _ -> stop();
         }
     }

@@ -56,6 +56,9 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     private Optional<SimulatedProcess> process = Optional.empty();
     private boolean isListening;
     private boolean isPaused;
+    private long pausedAtNanos;
+    private long resumedAtNanos;
+    private long lastPauseNanos;
     private boolean isLost;
     private boolean isRetired;
     private int life;
@@ -268,13 +271,21 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     }
 
     void pause() {
+        if (!isPaused) pausedAtNanos = world.nowNanos();
         isPaused = true;
+    }
+
+    /** The length of a pause that has just ended, as a real loop reports it; else 0. */
+    long pausedNanos() {
+        return world.nowNanos() - resumedAtNanos < 480_000_000 ? lastPauseNanos : 0;
     }
 
     /** The process runs again; what came meanwhile is taken in any order. */
     void resume() {
         if (!isPaused) return;
         isPaused = false;
+        resumedAtNanos = world.nowNanos();
+        lastPauseNanos = resumedAtNanos - pausedAtNanos;
         clock.woken(world.nowNanos());
         while (!deferred.isEmpty()) {
             world.scheduler().after(random.nextInt(200_000), deferred.poll());

@@ -66,6 +66,7 @@ final class SimulatedRingReplica implements Resident, Durability, Outbox {
                         states,
                         change -> rings.ask(ring.id(), change),
                         node::wallMillis,
+                        host::pausedNanos,
                         note -> world.event("notes", host.index(), note.hashCode(), note));
         long seed = world.randomness().of("ring", host.index() * 1_000 + host.life()).nextLong();
         resident =

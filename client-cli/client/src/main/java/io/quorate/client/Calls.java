@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
@@ -164,6 +165,8 @@ final class Calls {
                     if (pipeline.isPresent() || !leg.group().isRing()) {
                         return made(leg, kind, verb, request, ending);
                     }
+                    if (request instanceof DeleteRequest)
+                        return new RingDelete<>(leg, verb, options, requests, ending);
                     Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
                     return new RingCall<>(leg, kind, verb, timed, ending);
                 };

@@ -5,7 +5,8 @@ import java.util.OptionalInt;
 /**
  * The options of calls to a quorum keyspace, for {@link RequestOptions#withQuorum}.
  *
- * @param r how many replicas answer a read, 1 to the copies; empty: as the keyspace says
+ * @param r how many replicas answer a read, 1 to the copies; empty: as the keyspace says. It also
+ *     holds for the read of a delete without a context
  * @param w how many replicas have a write on their disks before it is done; empty likewise
  * @param isSloppy whether hints on members that are no replicas count toward W
  * @param repairsInBackground whether a read of a majority answers before it has repaired the

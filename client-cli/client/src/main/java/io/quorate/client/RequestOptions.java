@@ -136,6 +136,11 @@ public final class RequestOptions {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
+    /** The same for a delete that wants a context to carry, if it has none. */
+    RequestOptions askingForContext() {
+        return with(context.getQuorum().toBuilder().setContextFirst(true).build());
+    }
+
     private RequestOptions with(io.quorate.v1.QuorumOptions other) {
         return new RequestOptions(
                 Duration.ofNanos(timeoutNanos),

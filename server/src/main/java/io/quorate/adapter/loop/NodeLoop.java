@@ -3,7 +3,6 @@ package io.quorate.adapter.loop;
 import io.netty.channel.EventLoop;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
-import io.quorate.replica.Failure;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.replica.node.Residents;
 
@@ -36,6 +35,7 @@ public final class NodeLoop implements Mailboxes {
     private final Residents residents;
     private final Consumer<Throwable> fatal;
     private final LongSupplier clock;
+    private final PauseDetector pauses;
 
     private LongConsumer afterPass = _ -> {};
     private Optional<Future<?>> alarm = Optional.empty();
@@ -73,6 +73,20 @@ public final class NodeLoop implements Mailboxes {
         this.residents = new Residents(requestsMax, clock, turnTook);
         this.fatal = fatal;
         this.clock = clock;
+        this.pauses = new PauseDetector(clock, this::afterATick);
+    }
+
+    private void afterATick(Runnable task) {
+        if (loop.isShuttingDown()) return;
+        var _ = loop.schedule(task, PauseDetector.TICK_NANOS, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * How long what is read from a socket now may have waited there, because the loop stood still.
+     * On the loop.
+     */
+    public long pausedNanos() {
+        return pauses.pausedNanos();
     }
 
     /** The residents. Only the loop may use them. */
@@ -99,7 +113,7 @@ public final class NodeLoop implements Mailboxes {
      */
     public void stop(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
-        run(() -> residents.refuseAll(Optional.of(new Failure.ShuttingDown())));
+        run(residents::drain);
         while (owesAnswers() && System.nanoTime() - end < 0) LockSupport.parkNanos(LOOK_NANOS);
         postAll(new Arrival.Stop());
     }
@@ -162,6 +176,7 @@ public final class NodeLoop implements Mailboxes {
         mailboxDepth = residents.pass();
         refused = residents.refused();
         long now = clock.getAsLong();
+        pauses.running(now);
         afterPass.accept(now);
         isPassComing = false;
         wakeAt(Math.clamp(residents.wakeNanos(), now, now + REST_NANOS_MAX), now);

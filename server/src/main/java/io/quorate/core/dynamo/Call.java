@@ -1,7 +1,10 @@
 package io.quorate.core.dynamo;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.RingSettings;
 
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -13,8 +16,16 @@ public sealed interface Call {
     /**
      * @param quorum R of a read or W of a write; if empty, that of the keyspace
      * @param timeoutNanos 0 for the default of 1 s; more than 5 s count as 5 s
+     * @param sessionWaitNanos how long replicas that are behind the session may take to catch up;
+     *     more than 500 ms count as 500 ms
      */
-    record Terms(OptionalInt quorum, long timeoutNanos, Session session) {}
+    record Terms(OptionalInt quorum, long timeoutNanos, Session session, long sessionWaitNanos) {
+
+        /** With the longest wait for the session. */
+        public Terms(OptionalInt quorum, long timeoutNanos, Session session) {
+            this(quorum, timeoutNanos, session, Site.SESSION_WAIT_NANOS);
+        }
+    }
 
     /** When a read answers. */
     enum Repair {
@@ -36,10 +47,40 @@ public sealed interface Call {
      *
      * @param value empty for a delete
      * @param context from an earlier reply for this key, or no bytes. Without one, a put adds a
-     *     sibling, and a delete removes what a read of the lesser of R and W replicas finds
+     *     sibling, and a delete removes what its {@link #read} finds
+     * @param r how many replicas that read asks; if empty, the lesser of the keyspace's R and W
      */
-    record Write(Bytes key, Optional<Bytes> value, Bytes context, Counting counting, Terms terms)
-            implements Call {}
+    record Write(
+            Bytes key,
+            Optional<Bytes> value,
+            Bytes context,
+            Counting counting,
+            Terms terms,
+            OptionalInt r)
+            implements Call {
+
+        /** One that names no R. */
+        public Write(
+                Bytes key, Optional<Bytes> value, Bytes context, Counting counting, Terms terms) {
+            this(key, value, context, counting, terms, OptionalInt.empty());
+        }
+
+        /** The read that finds a context for a delete that has none. */
+        public Get read(RingSettings settings) {
+            Session own = terms.session();
+            var session =
+                    new Session(
+                            own.demandOfRead().with(own.demandOfWrite()),
+                            Dots.NONE,
+                            EnumSet.of(Session.Guarantee.MONOTONIC_READS));
+            int w = counting == Counting.SLOPPY ? 1 : terms.quorum().orElse(settings.w());
+            var quorum = OptionalInt.of(r.orElse(Math.clamp(w, 1, settings.r())));
+            return new Get(
+                    key,
+                    Repair.BACKGROUND,
+                    new Terms(quorum, terms.timeoutNanos(), session, terms.sessionWaitNanos()));
+        }
+    }
 
     /** Its reply has exactly one item, which has no values if the key is absent. */
     record Get(Bytes key, Repair repair, Terms terms) implements Call {}

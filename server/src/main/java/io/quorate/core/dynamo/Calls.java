@@ -4,7 +4,6 @@ import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.RingSettings;
 
-import java.util.EnumSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -40,9 +39,15 @@ final class Calls {
         }
         long asked = call.terms().timeoutNanos();
         long timeout = asked == 0 ? TIMEOUT_NANOS : Math.clamp(asked, 0, TIMEOUT_NANOS_MAX);
+        long left = call instanceof Call.Write ? site.nanosLeftOf(timeout) : timeout;
+        Call.Terms terms = call.terms();
         var errand =
                 new Errand(
-                        quorum, site.agenda.nowNanos() + timeout, call.terms().session(), answer);
+                        quorum,
+                        site.agenda.nowNanos() + left,
+                        terms.session(),
+                        terms.sessionWaitNanos(),
+                        answer);
         switch (call) {
             case Call.Get get -> reading.get(get.key(), get.repair(), errand);
             case Call.Range range -> {
@@ -50,7 +55,8 @@ final class Calls {
                 reading.range(new Span(range.from(), range.to(), rowsMax), range.repair(), errand);
             }
             case Call.Write write -> {
-                if (!write.context().isEmpty()) write(write, write.context(), errand);
+                if (left == 0) errand.end(Refusals.EXPIRED);
+                else if (!write.context().isEmpty()) write(write, write.context(), errand);
                 else if (write.value().isPresent()) forwarding.begin(write, Dots.NONE, errand);
                 else readAndDelete(write, errand);
             }
@@ -79,21 +85,12 @@ final class Calls {
 
     /** The coordinator alone may not have the value yet, and would then delete nothing. */
     private void readAndDelete(Call.Write delete, Errand errand) {
-        Dots demand = errand.session().demandOfRead().with(errand.session().demandOfWrite());
-        var session = new Session(demand, Dots.NONE, EnumSet.of(Session.Guarantee.MONOTONIC_READS));
         Consumer<Reply> then =
                 reply -> {
                     if (reply instanceof Reply.Found found)
                         write(delete, found.items().getFirst().context(), errand);
                     else errand.end(reply);
                 };
-        int r =
-                delete.counting() == Call.Counting.SLOPPY
-                        ? 1
-                        : Math.min(errand.quorum(), site.ring().settings().r());
-        reading.get(
-                delete.key(),
-                Call.Repair.BACKGROUND,
-                new Errand(r, errand.deadlineNanos(), session, then));
+        take(delete.read(site.ring().settings()), then);
     }
 }

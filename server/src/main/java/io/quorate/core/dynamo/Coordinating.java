@@ -4,19 +4,34 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Dots;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
  * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, forces it, and only then
- * sends its row to the other replicas.
+ * sends its row to the other replicas. If the disk takes too long, the row goes out unforced, and
+ * the others' copies make up W. Otherwise one hung disk would fail all writes that it had taken.
  */
 final class Coordinating {
 
     /** What a waiting write is taken to cost besides its message. This also bounds their number. */
     private static final int WAITING_BYTES = 8 << 10;
+
+    /** A write waits for this disk for half of its time, within these bounds. */
+    private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
+
+    private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
+
+    private record Unforced(
+            long number,
+            Message.Coordinate write,
+            Writing.Written written,
+            Errand errand,
+            Agenda.Timer slowDisk) {}
 
     private record Waiting(Message.Coordinate write, Errand errand, Agenda.Timer patience) {}
 
@@ -24,34 +39,64 @@ final class Coordinating {
     private final Writing writing;
     private final Spreading spreading;
     private final Comparing comparing;
+    private final Shutdown shutdown;
     private final List<Waiting> waiting = new ArrayList<>();
 
-    Coordinating(Site site, Writing writing, Spreading spreading, Comparing comparing) {
+    /** The writes that have a dot and are not sent yet, oldest first. */
+    private final Queue<Unforced> unforced = new ArrayDeque<>();
+
+    private long writes;
+    private boolean isDiskStalled;
+
+    Coordinating(
+            Site site,
+            Writing writing,
+            Spreading spreading,
+            Comparing comparing,
+            Shutdown shutdown) {
         this.site = site;
         this.writing = writing;
         this.spreading = spreading;
         this.comparing = comparing;
+        this.shutdown = shutdown;
+    }
+
+    void learn(RingInput.DiskStall disk) {
+        isDiskStalled = disk.isStalled();
     }
 
     void take(NodeId from, Message.Coordinate write) {
         long timeout = Math.min(write.timeoutNanos(), Calls.TIMEOUT_NANOS_MAX);
+        long left = from.equals(site.self) ? timeout : site.nanosLeftOf(timeout);
         Consumer<Reply> answer =
-                reply ->
-                        site.send(from, new Message.Coordinated(write.id(), (Reply.OfWrite) reply));
+                reply -> {
+                    shutdown.writeEnds();
+                    if (reply instanceof Reply.Done) shutdown.answered(from);
+                    site.send(from, new Message.Coordinated(write.id(), (Reply.OfWrite) reply));
+                };
+        shutdown.writeBegins();
         admit(
                 write,
-                new Errand(write.w(), site.agenda.nowNanos() + timeout, write.session(), answer));
+                new Errand(
+                        write.w(),
+                        site.agenda.nowNanos() + left,
+                        write.session(),
+                        write.sessionWaitNanos(),
+                        answer));
     }
 
     private void admit(Message.Coordinate write, Errand errand) {
         Optional<Reply.Refused> obstacle = obstacle(write);
         if (obstacle.isPresent()) errand.end(obstacle.get());
+        else if (errand.nanosLeft(site.agenda) == 0) errand.end(Refusals.EXPIRED);
         else if (isBehind(write)) await(new Waiting(write, errand, site.agenda.timer()));
         else write(write, errand);
     }
 
     private Optional<Reply.Refused> obstacle(Message.Coordinate write) {
-        if (!site.is(Condition.SERVING)) return Optional.of(Refusals.NOT_SERVING);
+        if (!site.is(Condition.SERVING) || shutdown.isBegun())
+            return Optional.of(Refusals.NOT_SERVING);
+        if (isDiskStalled) return Optional.of(Refusals.DISK_STALLED);
         if (!site.hasRoom()) return Optional.of(Refusals.NO_SPACE);
         if (!site.takesEdits() || site.holdsTooMuch()) return Optional.of(Refusals.OVERLOADED);
         int available = site.neighbours.alive(site.ring().replicas()).size();
@@ -69,7 +114,7 @@ final class Coordinating {
         waiting.add(one);
         site.hold(WAITING_BYTES + one.write.bytes());
         one.patience.set(
-                Math.min(Site.SESSION_WAIT_NANOS, one.errand.nanosLeft(site.agenda)),
+                one.errand.sessionNanosLeft(site.agenda),
                 () -> {
                     release(one);
                     one.errand.end(Refusals.BEHIND);
@@ -95,15 +140,48 @@ final class Coordinating {
     private void write(Message.Coordinate write, Errand errand) {
         Optional<Writing.Written> drafted = writing.draft(write);
         if (drafted.isEmpty()) errand.end(Refusals.SIBLINGS_FULL);
-        else site.draft.onceKept(() -> spread(write, drafted.get(), errand));
+        else awaitDisk(new Unforced(++writes, write, drafted.get(), errand, site.agenda.timer()));
     }
 
-    private void spread(Message.Coordinate write, Writing.Written written, Errand errand) {
+    private void awaitDisk(Unforced one) {
+        unforced.add(one);
+        site.draft.onceKept(() -> spreadUpTo(one, List.of(site.self)));
+        one.slowDisk.set(
+                Math.clamp(
+                        one.errand.nanosLeft(site.agenda) / 2,
+                        DISK_WAIT_NANOS_MIN,
+                        DISK_WAIT_NANOS_MAX),
+                () -> {
+                    if (isLifeForced(unforced.element()) && isLifeForced(one))
+                        spreadUpTo(one, List.of());
+                });
+    }
+
+    /**
+     * Whether a restart would begin a later life than this write's, and so not give its dot again.
+     */
+    private boolean isLifeForced(Unforced one) {
+        return site.draft.shown().clock().seen().meets(Dots.of(one.written.dot()).gapless());
+    }
+
+    /** Earlier writes go first, because a row's context covers their dots. */
+    private void spreadUpTo(Unforced last, List<NodeId> have) {
+
+        while (!unforced.isEmpty() && unforced.element().number <= last.number) {
+            Unforced one = unforced.remove();
+            one.slowDisk.cancel();
+            spread(one.write, one.written, one.errand, have);
+        }
+    }
+
+    private void spread(
+            Message.Coordinate write, Writing.Written written, Errand errand, List<NodeId> have) {
         var goal = new Spreading.Goal(write.w(), write.counting(), errand.nanosLeft(site.agenda));
         spreading.write(
                 write.key(),
                 written.row(),
                 written.dot(),
+                have,
                 goal,
                 copies -> errand.end(reply(write, written, copies)));
     }
@@ -126,7 +204,9 @@ final class Coordinating {
                         + " of "
                         + write.w()
                         + " replicas took the write in time";
-        return new Reply.Unknown(why, Optional.of(receipt));
+        // The context of a write that no disk has would make its readers wait for a lost dot.
+        return new Reply.Unknown(
+                why, Optional.of(receipt).filter(_ -> !copies.replicas().isEmpty()));
     }
 
     /**

@@ -3,7 +3,21 @@ package io.quorate.core.dynamo;
 import java.util.function.Consumer;
 
 /** The checked terms of a call, and where its reply goes. */
-record Errand(int quorum, long deadlineNanos, Session session, Consumer<Reply> answer) {
+record Errand(
+        int quorum,
+        long deadlineNanos,
+        Session session,
+        long sessionWaitNanos,
+        Consumer<Reply> answer) {
+
+    Errand {
+        sessionWaitNanos = Math.clamp(sessionWaitNanos, 0, Site.SESSION_WAIT_NANOS);
+    }
+
+    /** How long it may wait from now on for what its session demands. */
+    long sessionNanosLeft(Agenda agenda) {
+        return Math.min(sessionWaitNanos, nanosLeft(agenda));
+    }
 
     long nanosLeft(Agenda agenda) {
         return Math.max(0, deadlineNanos - agenda.nowNanos());

@@ -10,9 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads choose the winner.
- * Merges must not: where stamps contradict contexts, two replicas could each drop the other's
- * value.
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads choose among
+ * values. Merges must not: where stamps contradict contexts, two replicas could each drop the
+ * other's value. But a delete does not stay in its row, so it takes the earlier values along at
+ * once.
  */
 final class LastWriter {
 
@@ -26,6 +27,16 @@ final class LastWriter {
 
     static boolean winsIn(Ring ring) {
         return ring.settings().conflict() == RingSettings.Conflict.LAST_WRITER_WINS;
+    }
+
+    /** A row without the values that are earlier than one of its deletes. */
+    static Row withoutDeleted(Ring ring, Row row) {
+        if (!winsIn(ring) || row.siblings().size() < 2) return row;
+        return row.siblings().stream()
+                .filter(Sibling::isDelete)
+                .max(ORDER)
+                .map(delete -> row.keeping(it -> it.isDelete() || ORDER.compare(it, delete) > 0))
+                .orElse(row);
     }
 
     /** The values of a row that clients see. */

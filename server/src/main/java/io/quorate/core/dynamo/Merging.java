@@ -65,7 +65,7 @@ final class Merging {
      */
     Result merge(Bytes key, Row theirs, Dots writes) {
         Row before = draft.row(key);
-        Row merged = fill(key, before).merge(theirs);
+        Row merged = LastWriter.withoutDeleted(site.ring(), fill(key, before).merge(theirs));
         Dots seen = draft.clock().seen();
         Dots news = writes.with(affordable(theirs.dots().without(walkedClock))).without(seen);
         return set(key, before, merged, news);
@@ -78,12 +78,12 @@ final class Merging {
         return seen.with(dots).runCount() <= runsMax ? dots : Dots.NONE;
     }
 
-    /** Drops the pruned deletes of a row, and the row itself if the clock says all that it says. */
-    void sweep(Bytes key) {
+    /** Drops some deletes of a row, and the row itself if the clock says all that it says. */
+    void sweep(Bytes key, Dots pruned) {
         Row before = draft.row(key);
-        Dots pruned = draft.clock().pruned();
-        Row swept =
-                fill(key, before).keeping(each -> !each.isDelete() || !pruned.covers(each.dot()));
+        // An earlier release has stored deletes beside earlier values.
+        Row row = LastWriter.withoutDeleted(site.ring(), fill(key, before));
+        Row swept = row.keeping(each -> !each.isDelete() || !pruned.covers(each.dot()));
         set(key, before, swept, Dots.NONE);
     }
 

@@ -19,7 +19,11 @@ public sealed interface Message {
     /** Dropped unless both have forced the same ring, and so all writes of earlier ones. */
     sealed interface InStep extends Message {}
 
-    /** Give a write its dot. Never sent twice, and to a second replica only after a refusal. */
+    /**
+     * Give a write its dot. Never sent twice, and to a second replica only after a refusal.
+     *
+     * @param hasContext whether its client gave a context. That of a new keyspace has no dots
+     */
     record Coordinate(
             long id,
             Bytes key,
@@ -28,8 +32,38 @@ public sealed interface Message {
             int w,
             Call.Counting counting,
             long timeoutNanos,
-            Session session)
+            Session session,
+            long sessionWaitNanos,
+            boolean hasContext)
             implements Message {
+
+        /** As members before cluster version 4 send it. */
+        public Coordinate(
+                long id,
+                Bytes key,
+                Optional<Bytes> value,
+                Dots context,
+                int w,
+                Call.Counting counting,
+                long timeoutNanos,
+                Session session) {
+            this(
+                    id,
+                    key,
+                    value,
+                    context,
+                    w,
+                    counting,
+                    timeoutNanos,
+                    session,
+                    Site.SESSION_WAIT_NANOS,
+                    !context.isEmpty());
+        }
+
+        /** Without what members before cluster version 4 cannot read. */
+        public Coordinate plain() {
+            return new Coordinate(id, key, value, context, w, counting, timeoutNanos, session);
+        }
 
         int bytes() {
             return key.size()

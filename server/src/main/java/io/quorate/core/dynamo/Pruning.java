@@ -15,7 +15,7 @@ final class Pruning {
     private final Comparing comparing;
     private final Agenda.Timer sweeping;
 
-    /** What was pruned when the last sweep began. */
+    /** The deletes that the last sweep was to drop. */
     private Dots swept = Dots.NONE;
 
     Pruning(Site site, Merging merging, Comparing comparing) {
@@ -36,9 +36,29 @@ final class Pruning {
             }
         }
         merging.setClock(site.draft.clock().pruning(unneeded));
-        if (sweeping.isSet() || swept.equals(shown.clock().pruned())) return;
-        swept = shown.clock().pruned();
-        sweepSoon(Bytes.EMPTY);
+        Dots deletes = unneededDeletes(shown.clock());
+        if (sweeping.isSet() || swept.equals(deletes)) return;
+        swept = deletes;
+        if (!deletes.isEmpty()) sweepSoon(Bytes.EMPTY);
+    }
+
+    /**
+     * Where the last writer wins, a delete also beats earlier values that it has not seen. It stays
+     * until none can come: all holders have it, and this one has all that they had by then.
+     */
+    private Dots unneededDeletes(Clock clock) {
+        Dots deletes = clock.pruned();
+        if (!LastWriter.winsIn(site.ring())) return deletes;
+        for (NodeId peer : site.peers()) {
+            Dots its =
+                    comparing
+                            .of(peer)
+                            .map(Report::seen)
+                            .filter(clock.seen()::covers)
+                            .orElse(Dots.NONE);
+            deletes = deletes.within(its);
+        }
+        return deletes;
     }
 
     private void sweepSoon(Bytes from) {
@@ -56,7 +76,7 @@ final class Pruning {
                 site.stored.remains(from),
                 key -> {
                     sweepSoon(Span.after(key));
-                    merging.sweep(key);
+                    merging.sweep(key, swept.within(site.draft.clock().pruned()));
                 });
     }
 }

@@ -22,6 +22,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
     private final Coordinating coordinating;
     private final Spreading spreading;
     private final Serving serving;
+    private final Shutdown shutdown;
     private final Comparing comparing;
     private final Pulling pulling;
     private final Joining joining;
@@ -55,17 +56,19 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
                         this::beat);
         var merging = new Merging(site);
         var lives = new Lives(site);
+        shutdown = new Shutdown(site);
         comparing = new Comparing(site);
         spreading = new Spreading(site);
         reading = new Reading(site, spreading);
         forwarding = new Forwarding(site);
         calls = new Calls(site, reading, forwarding);
         coordinating =
-                new Coordinating(site, new Writing(site, merging, lives), spreading, comparing);
+                new Coordinating(
+                        site, new Writing(site, merging, lives), spreading, comparing, shutdown);
         pulling = new Pulling(site, merging, comparing);
         joining = new Joining(site, merging, comparing);
         scrubbing = new Scrubbing(site, merging, joining, comparing);
-        serving = new Serving(site, merging, scrubbing);
+        serving = new Serving(site, merging, scrubbing, shutdown);
         closing = new Closing(site, merging, comparing, lives);
         pruning = new Pruning(site, merging, comparing);
         moving = new Moving(site, comparing, joining);
@@ -106,6 +109,8 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
                 coordinating.clockGrew();
             }
             case RingInput.Room room -> site.learn(room);
+            case RingInput.DiskStall disk -> coordinating.learn(disk);
+            case RingInput.Drain() -> shutdown.begin();
             case RingInput.JournalHole() -> joining.lost("its journal has lost entries");
             case RingInput.TurnEnds() -> {
                 site.agenda.runDue(this::run);
@@ -148,12 +153,17 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
     private void dispatch(NodeId from, Message message) {
         switch (message) {
             case Message.Coordinate write -> coordinating.take(from, write);
-            case Message.Coordinated answer -> forwarding.answered(answer);
+            case Message.Coordinated answer -> forwarding.answered(from, answer);
             case Message.Merge merge -> serving.merge(from, merge);
             case Message.Merged(long id) -> spreading.merged(from, id);
             case Message.Fetch fetch -> serving.fetch(from, fetch);
-            case Message.Fetched answer -> reading.fetched(from, answer);
-            case Message.Declined(long id) -> reading.declined(from, id);
+            case Message.Fetched answer -> {
+                if (!forwarding.fetched(from, answer.id())) reading.fetched(from, answer);
+            }
+            case Message.Declined(long id) -> {
+                forwarding.declined(from, id);
+                reading.declined(from, id);
+            }
             case Message.Compare(Report report) -> {
                 heard(from, report);
                 site.send(from, new Message.Compared(comparing.own(from)));
@@ -197,6 +207,11 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
     /** Says when the next turn is needed, if nothing arrives. */
     public void arm(Alarm alarm) {
         site.agenda.arm(alarm);
+    }
+
+    /** Whether an orderly stop still has to wait for this ring. */
+    public boolean isDraining() {
+        return shutdown.isUnderWay();
     }
 
     public Ring ring() {

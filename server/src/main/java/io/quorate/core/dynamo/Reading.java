@@ -139,8 +139,7 @@ final class Reading {
 
         private void awaitDemand() {
             isBehind = true;
-            long patience = Math.min(Site.SESSION_WAIT_NANOS, errand.nanosLeft(site.agenda));
-            deadline.set(patience, () -> refuse(Refusals.BEHIND));
+            deadline.set(errand.sessionNanosLeft(site.agenda), () -> refuse(Refusals.BEHIND));
             ask(Integer.MAX_VALUE);
         }
 

@@ -29,6 +29,13 @@ final class Refusals {
                     Reply.Reason.TOO_FEW_REPLICAS,
                     "no replica within reach serves this keyspace yet");
 
+    static final Reply.Refused EXPIRED =
+            new Reply.Refused(
+                    Reply.Reason.TOO_FEW_REPLICAS,
+                    "the write may have waited at this member until its time was over");
+    static final Reply.Refused DISK_STALLED =
+            new Reply.Refused(Reply.Reason.TOO_FEW_REPLICAS, "the replica's disk hangs");
+
     private Refusals() {}
 
     static Reply.Refused tooFew(int available, int needed) {

@@ -79,7 +79,7 @@ final class Repairing {
         Row merged = Row.NONE;
         for (Page page : pages.values()) merged = merged.merge(page.filled(key));
         seen = seen.with(merged.context());
-        return merged;
+        return LastWriter.withoutDeleted(site.ring(), merged);
     }
 
     private void show(Bytes key, Row merged) {

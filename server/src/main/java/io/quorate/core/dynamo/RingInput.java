@@ -5,8 +5,13 @@ import io.quorate.core.NodeId;
 /** What can happen to a {@link QuorumMachine}. */
 public sealed interface RingInput {
 
-    /** The first input of each turn, with the milliseconds since 1970. */
-    record TurnBegins(long wallMillis) implements RingInput {}
+    /**
+     * The first input of each turn.
+     *
+     * @param wallMillis the time since 1970
+     * @param waitedNanos how long the turn's calls and letters may have waited at this member
+     */
+    record TurnBegins(long wallMillis, long waitedNanos) implements RingInput {}
 
     /** A client's call. Exactly one {@link RingEffect.Answer} with this ticket follows. */
     record Called(long ticket, Call call) implements RingInput {}
@@ -26,6 +31,12 @@ public sealed interface RingInput {
 
     /** Whether the journal has room. */
     record Room(boolean isThere) implements RingInput {}
+
+    /** Whether the disk hangs. */
+    record DiskStall(boolean isStalled) implements RingInput {}
+
+    /** The node begins an orderly stop. */
+    record Drain() implements RingInput {}
 
     /** The journal has lost entries. The turn keeps something that remembers it. */
     record JournalHole() implements RingInput {}

@@ -16,11 +16,13 @@ final class Serving {
     private final Site site;
     private final Merging merging;
     private final Scrubbing scrubbing;
+    private final Shutdown shutdown;
 
-    Serving(Site site, Merging merging, Scrubbing scrubbing) {
+    Serving(Site site, Merging merging, Scrubbing scrubbing, Shutdown shutdown) {
         this.site = site;
         this.merging = merging;
         this.scrubbing = scrubbing;
+        this.shutdown = shutdown;
     }
 
     /** A joining replica takes the row too, but does not count toward W. */
@@ -33,7 +35,8 @@ final class Serving {
     }
 
     void fetch(NodeId from, Message.Fetch fetch) {
-        if (site.is(Condition.SERVING)) {
+        if (site.is(Condition.SERVING) && (!shutdown.isBegun() || from.equals(site.self))) {
+            shutdown.answered(from);
             Dots lost = clock().lost(fetch.demand());
             site.send(from, new Message.Fetched(fetch.id(), page(fetch.span()), lost));
         } else {

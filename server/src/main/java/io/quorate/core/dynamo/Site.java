@@ -45,6 +45,7 @@ final class Site {
     private long lastId;
     private long heldBytes;
     private long wallMillis;
+    private long waitedNanos;
     private int clusterVersion = ClusterVersion.WITH_GROUPS;
     private boolean hasRoom = true;
 
@@ -123,6 +124,15 @@ final class Site {
 
     void learn(RingInput.TurnBegins turn) {
         wallMillis = Math.max(0, turn.wallMillis());
+        waitedNanos = turn.waitedNanos();
+    }
+
+    /**
+     * What is left of the timeout of a write that this turn has taken in. A write that may have
+     * waited for most of it has nothing left: it would only end as unknown.
+     */
+    long nanosLeftOf(long timeoutNanos) {
+        return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;
     }
 
     void learn(Surroundings.VersionIs version) {

@@ -14,9 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/**
- * Sends a forced row to the replicas that lack it, until enough have forced it or the time is up.
- */
+/** Sends a row to the replicas that lack it, until enough have forced it or the time is up. */
 final class Spreading {
 
     /** What a spread is taken to cost besides its row. */
@@ -34,9 +32,12 @@ final class Spreading {
         this.site = site;
     }
 
-    /** Spreads the row of a write that this replica has forced. */
-    void write(Bytes key, Row row, Dot dot, Goal goal, Consumer<Copies> then) {
-        new Spread(key, row, Optional.of(dot), goal, then).begin(List.of(site.self));
+    /**
+     * Spreads the row of a write. This replica is among those that have it, unless its disk is
+     * slow.
+     */
+    void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
+        new Spread(key, row, Optional.of(dot), goal, then).begin(have);
     }
 
     /** Spreads a row that a read has merged, and that some replicas have already. */

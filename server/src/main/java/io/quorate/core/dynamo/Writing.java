@@ -4,6 +4,7 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
 import io.quorate.core.causal.Sibling;
 
 import java.util.Optional;
@@ -12,9 +13,17 @@ import java.util.Optional;
 final class Writing {
 
     /**
-     * The most values of one coordinator in a row. Merges know no such limit, or repair would stop.
+     * The most values of one coordinator in a row, for puts without a context. Merges know no such
+     * limit, or repair would stop.
      */
     private static final int SIBLINGS_MAX = 16;
+
+    /**
+     * The values that the replicas share among them for writes with a context. Each such writer
+     * adds at most one, and the next write that has read them all replaces them. The rest of what a
+     * row can hold is left for deletes.
+     */
+    private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
     /** What the replicas share among them, so that their rows still fit a message when merged. */
     private static final int SIBLING_BYTES_MAX = 6 << 20;
@@ -52,7 +61,7 @@ final class Writing {
                         new Sibling(dot, stamp, write.value()),
                         write.context().with(implied(before)));
         Row after = before.merge(own);
-        if (write.value().isPresent() && isCrowded(after)) return Optional.empty();
+        if (write.value().isPresent() && isCrowded(after, write)) return Optional.empty();
         if (merging.merge(write.key(), after, Dots.of(dot)) == Merging.Result.TOO_LARGE)
             return Optional.empty();
         lives.gave(dot);
@@ -68,7 +77,7 @@ final class Writing {
     }
 
     /** The values of former replicas count against every coordinator. */
-    private boolean isCrowded(Row row) {
+    private boolean isCrowded(Row row, Message.Coordinate write) {
         Ring ring = site.ring();
         int count = 0;
         long bytes = 0;
@@ -78,7 +87,9 @@ final class Writing {
             count++;
             bytes += value.bytes();
         }
-        return count > SIBLINGS_MAX || bytes > SIBLING_BYTES_MAX / ring.settings().copies();
+        int copies = ring.settings().copies();
+        int countMax = write.hasContext() ? WRITERS_MAX / copies : SIBLINGS_MAX;
+        return count > countMax || bytes > SIBLING_BYTES_MAX / copies;
     }
 
     /** Covers no sibling that the writer has not seen. */

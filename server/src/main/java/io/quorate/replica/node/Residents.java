@@ -240,6 +240,19 @@ public final class Residents implements Mailboxes {
         obstacle = why;
     }
 
+    /**
+     * Begins an orderly stop, which may go on once there are no {@link #requests}. Each resident
+     * counts as having one until its next turn, because it may owe other members answers.
+     */
+    public void drain() {
+        refuseAll(Optional.of(new Failure.ShuttingDown()));
+        for (Seat seat : seats.values()) {
+            requests++;
+            seat.requests++;
+            deliver(seat, new Arrival.Drain());
+        }
+    }
+
     /** Whether every request is refused. */
     public boolean isRefusing() {
         return obstacle.isPresent();

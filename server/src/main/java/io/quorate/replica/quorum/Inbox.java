@@ -20,9 +20,11 @@ final class Inbox {
     /** Further letters are dropped, as by a full link. The node bounds the calls. */
     private static final int LETTER_BYTES_MAX = 16 << 20;
 
+    private record Waiting(RingInput input, long sinceNanos) {}
+
     private final Rows rows;
     private final Share memory;
-    private final Queue<RingInput> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
     private long letterBytes;
 
     Inbox(Rows rows, Share memory) {
@@ -30,19 +32,24 @@ final class Inbox {
         this.memory = memory;
     }
 
-    void add(RingInput input) {
+    void add(long nowNanos, RingInput input) {
         boolean isFull = letterBytes > Math.min(LETTER_BYTES_MAX, memory.room());
         if (input instanceof RingInput.Received && isFull) return;
         letterBytes += letterBytes(input);
         memory.hold(letterBytes);
-        waiting.add(input);
+        waiting.add(new Waiting(input, nowNanos));
+    }
+
+    /** How long the oldest input has waited. */
+    long waitedNanos(long nowNanos) {
+        return waiting.isEmpty() ? 0 : nowNanos - waiting.element().sinceNanos();
     }
 
     void work(Consumer<RingInput> step) {
         long end = rows.bytesRead() + TURN_READ_BYTES_MAX;
         while (!waiting.isEmpty() && rows.bytesRead() < end) {
-            letterBytes -= letterBytes(waiting.element());
-            step.accept(waiting.remove());
+            letterBytes -= letterBytes(waiting.element().input());
+            step.accept(waiting.remove().input());
         }
         memory.hold(letterBytes);
     }

@@ -33,7 +33,9 @@ public final class LetterCodec {
         HINTS_WAIT,
         TAKE_HINTS,
         HINTS,
-        NEW_RING
+        NEW_RING,
+        /** From cluster version 4 on. */
+        COORDINATE_WITH_TERMS
     }
 
     /** The kinds of replies to writes. */

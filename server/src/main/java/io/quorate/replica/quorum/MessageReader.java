@@ -36,6 +36,7 @@ record MessageReader(RowReader from) {
     Message message() {
         return switch (from.choice(LetterCodec.Kind.values())) {
             case COORDINATE -> write();
+            case COORDINATE_WITH_TERMS -> withTerms(write());
             case COORDINATED -> new Message.Coordinated(from.varint(), reply());
             case MERGE -> new Message.Merge(from.varint(), key(), row());
             case MERGED -> new Message.Merged(from.varint());
@@ -57,7 +58,21 @@ record MessageReader(RowReader from) {
         };
     }
 
-    private Message write() {
+    private Message withTerms(Message.Coordinate plain) {
+        return new Message.Coordinate(
+                plain.id(),
+                plain.key(),
+                plain.value(),
+                plain.context(),
+                plain.w(),
+                plain.counting(),
+                plain.timeoutNanos(),
+                plain.session(),
+                from.varint(),
+                from.unsignedByte() == 1);
+    }
+
+    private Message.Coordinate write() {
         return new Message.Coordinate(
                 from.varint(),
                 key(),

@@ -25,7 +25,12 @@ record MessageWriter(RowWriter to) {
 
     void message(Message message) {
         switch (message) {
-            case Message.Coordinate it -> head(Kind.COORDINATE, it.id()).write(it);
+            case Message.Coordinate it when it.equals(it.plain()) ->
+                    head(Kind.COORDINATE, it.id()).write(it);
+            case Message.Coordinate it -> {
+                head(Kind.COORDINATE_WITH_TERMS, it.id()).write(it);
+                to.varint(it.sessionWaitNanos()).unsignedByte(it.hasContext() ? 1 : 0);
+            }
             case Message.Coordinated it -> head(Kind.COORDINATED, it.id()).reply(it.reply());
             case Message.Merge it -> head(Kind.MERGE, it.id()).row(it.key(), it.row());
             case Message.Merged it -> head(Kind.MERGED, it.id());

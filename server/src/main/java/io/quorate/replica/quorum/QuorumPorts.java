@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  * @param directory proposes a change to the directory. It may fail silently: the resident asks
  *     again each second until it is told a ring that has the change
  * @param wallMillis the time since 1970
+ * @param pausedNanos how long what arrives now may have waited, because the process stood still
  * @param notes takes rare sentences for the operator's log
  */
 public record QuorumPorts(
@@ -23,4 +24,5 @@ public record QuorumPorts(
         Flusher flusher,
         Consumer<RingChange> directory,
         LongSupplier wallMillis,
+        LongSupplier pausedNanos,
         Consumer<String> notes) {}

@@ -108,7 +108,10 @@ public final class QuorumResident implements Resident {
     public void turn(long now, Queue<Arrival> arrivals) {
         nowNanos = now;
         if (machine.isEmpty()) recover();
-        step(new RingInput.TurnBegins(ports.wallMillis().getAsLong()));
+        // In this order, no write gets a time from after a pause that goes unnoticed.
+        long wallMillis = ports.wallMillis().getAsLong();
+        long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
+        step(new RingInput.TurnBegins(wallMillis, waitedNanos));
         for (int left = arrivals.size(); left > 0; left--) take(arrivals.remove());
         if (isStopping) return;
         inbox.work(this::step);
@@ -144,9 +147,10 @@ public final class QuorumResident implements Resident {
                 if (!hasRoom) flushing.wantAll();
                 tell(new RingInput.Room(hasRoom));
             }
-            case Arrival.DiskStall _ -> {}
             case Arrival.JournalBacklog of -> flushing.catchUp(of.backlog());
             case Arrival.Flushed(LogId durable) -> flushing.flushed(nowNanos, durable);
+            case Arrival.DiskStall(boolean isStalled) -> tell(new RingInput.DiskStall(isStalled));
+            case Arrival.Drain _ -> tell(new RingInput.Drain());
             case Arrival.Stop _ -> stop();
             case Arrival.Tick _,
                     Arrival.FromPeer _,
@@ -165,12 +169,13 @@ public final class QuorumResident implements Resident {
             call.refuse(new Failure.NoState());
         } else {
             calls.put(++lastTicket, call);
-            inbox.add(new RingInput.Called(lastTicket, call.call()));
+            inbox.add(nowNanos, new RingInput.Called(lastTicket, call.call()));
         }
     }
 
     private void receive(NodeId from, Letter letter) {
-        if (machine.isPresent() && !isStopping) inbox.add(new RingInput.Received(from, letter));
+        if (machine.isPresent() && !isStopping)
+            inbox.add(nowNanos, new RingInput.Received(from, letter));
         else letter.refusal().ifPresent(refusal -> ports.outbox().send(group, from, refusal));
     }
 
@@ -221,9 +226,11 @@ public final class QuorumResident implements Resident {
         return alarm.nanos();
     }
 
+    /** During an orderly stop, what it owes other members counts as one more. */
     @Override
     public int requestsInFlight() {
-        return calls.size();
+        boolean isDraining = !isStopping && machine.filter(QuorumMachine::isDraining).isPresent();
+        return calls.size() + (isDraining ? 1 : 0);
     }
 
     @Override

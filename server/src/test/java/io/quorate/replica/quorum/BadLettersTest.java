@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Letter;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.RingLimits;
@@ -59,6 +61,19 @@ class BadLettersTest extends RingScene {
         heard.sort(Comparator.comparingInt(message -> new Letter(0, message).bytes()));
         Map<String, Message> byKind = new TreeMap<>();
         heard.forEach(message -> byKind.put(message.getClass().getName(), message));
+        byKind.put(
+                "with terms",
+                new Message.Coordinate(
+                        1,
+                        CART,
+                        Optional.empty(),
+                        Dots.NONE,
+                        2,
+                        Call.Counting.REPLICAS,
+                        1_000_000,
+                        session,
+                        7,
+                        true));
         return List.copyOf(byKind.values());
     }
 }

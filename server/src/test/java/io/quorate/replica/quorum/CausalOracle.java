@@ -42,6 +42,12 @@ final class CausalOracle implements RingWatcher {
     /** A replica that does not know of its loss gives stale answers. */
     boolean hasSilentLoss;
 
+    /** A node has crashed with a write that it had sent early, and that no disk had yet. */
+    boolean hasLostEarlyWrite;
+
+    /** The longest time of a letter in the network, if there is one. */
+    long delayMillisMax = Long.MAX_VALUE;
+
     private final RingView<?> cluster;
     private final Map<Bytes, List<TrueWrite>> byKey = new TreeMap<>();
     private final Map<Dot, TrueWrite> byDot = new TreeMap<>();
@@ -120,6 +126,12 @@ final class CausalOracle implements RingWatcher {
                         : writes.get((int) BigEndian.getLong(sibling.value().orElseThrow(), 0));
         assertTrue(write.dot.isEmpty() && !write.isRefused, () -> write + " gets " + sibling.dot());
         write.dot = Optional.of(sibling.dot());
+        write.stamp = sibling.stamp();
+        write.draftedMillis = cluster.time.millis();
+        write.unforcedAt = Optional.of(coordinator);
+        assertTrue(
+                write.draftedMillis - write.dueMillis <= delayMillisMax,
+                () -> write + " gets its dot after its caller gave up");
         write.keepers.put(
                 coordinator,
                 coordinator.losses - (cluster.members.contains(coordinator.id) && !hasRot ? 0 : 1));
@@ -133,6 +145,10 @@ final class CausalOracle implements RingWatcher {
             write.past.set(byDot.get(old.dot()).number);
             write.past.or(byDot.get(old.dot()).past);
         }
+        for (TrueWrite other : of(key)) {
+            if (other.value.isEmpty() && other.shownBy.contains(coordinator))
+                write.seenDeletes.set(other.number);
+        }
     }
 
     @Override
@@ -141,15 +157,24 @@ final class CausalOracle implements RingWatcher {
                 redo,
                 (_, row) -> {
                     for (Sibling sibling : row.siblings()) {
-                        byDot.get(sibling.dot()).isForced = true;
-                        superseded.or(byDot.get(sibling.dot()).past);
+                        TrueWrite write = byDot.get(sibling.dot());
+                        write.isForced = true;
+                        write.unforcedAt =
+                                write.unforcedAt.filter(coordinator -> coordinator != node);
+                        superseded.or(write.past);
                     }
                 });
     }
 
     @Override
     public void crashed(RingMember node) {
-        byDot.values().removeIf(write -> !write.isForced && write.keepers.containsKey(node));
+        for (TrueWrite write : writes) {
+            if (!write.unforcedAt.equals(Optional.of(node))) continue;
+            write.unforcedAt = Optional.empty();
+            write.keepers.remove(node);
+            if (write.isSentEarly) hasLostEarlyWrite |= !write.isForced;
+            else byDot.remove(write.dot.orElseThrow());
+        }
         drafts.remove(node);
         clocks.remove(node);
     }
@@ -157,14 +182,48 @@ final class CausalOracle implements RingWatcher {
     @Override
     public void sent(RingMember from, Message message) {
         switch (message) {
-            case Message.Merge it -> numbers(it.row().siblings());
-            case Message.KeepHint it -> numbers(it.row().siblings());
+            case Message.Merge it -> requireForcedOrOverdue(it.row());
+            case Message.KeepHint it -> requireForcedOrOverdue(it.row());
             case Message.Fetched it -> requireForced(from, it.page().seen());
             case Message.Missing it -> requireForced(from, it.page().seen());
             case Message.Walked it -> requireForced(from, it.page().seen());
             case Message.Compare it -> requireForced(from, it.report().seen());
             case Message.Compared it -> requireForced(from, it.report().seen());
             default -> {}
+        }
+    }
+
+    /** An unforced write may leave only when it has waited for the disk in vain. */
+    private void requireForcedOrOverdue(Row row) {
+        for (Sibling sibling : row.siblings()) {
+            TrueWrite write = byDot.get(sibling.dot());
+            assertTrue(
+                    write != null
+                            && (write.isForced
+                                    || cluster.time.millis() - write.draftedMillis >= 100),
+                    () -> sibling + " leaves unforced");
+            assertEquals(write.value, sibling.value());
+            write.isSentEarly |= !write.isForced;
+        }
+    }
+
+    /** Whether a delete with a later time may have removed a write that it had not seen. */
+    private boolean isDeletedByTime(TrueWrite write) {
+        return !keepsSiblings() && of(write.key).stream().anyMatch(it -> it.deletesByTime(write));
+    }
+
+    /**
+     * Once the replicas agree, no value is left that a concurrent delete with a later time beats.
+     */
+    private void requireDeletesWinByTime(Bytes key, BitSet values) {
+        if (keepsSiblings() || hasLosses()) return;
+        for (TrueWrite delete : of(key)) {
+            if (superseded.get(delete.number)) continue;
+            for (TrueWrite value : values.stream().mapToObj(writes::get).toList()) {
+                assertFalse(
+                        delete.deletesByTime(value) && !value.seenDeletes.get(delete.number),
+                        () -> value + " outlives the later " + delete);
+            }
         }
     }
 
@@ -215,7 +274,7 @@ final class CausalOracle implements RingWatcher {
         for (TrueWrite write : of(key)) {
             if (write.value.isEmpty() || write.isClosed || !write.isIn(known)) continue;
             assertTrue(
-                    live.get(write.number) || excused.get(write.number),
+                    live.get(write.number) || excused.get(write.number) || isDeletedByTime(write),
                     () -> node + " has dropped " + write);
         }
     }
@@ -234,6 +293,7 @@ final class CausalOracle implements RingWatcher {
         boolean mayLack =
                 write.value.isEmpty()
                         || superseded.get(write.number)
+                        || isDeletedByTime(write)
                         || (!keepsSiblings() && !values.isEmpty());
         assertTrue(
                 !write.past.intersects(values) && (mayLack || values.get(write.number)),
@@ -245,6 +305,7 @@ final class CausalOracle implements RingWatcher {
         for (Bytes key : KEYS) {
             List<BitSet> values = distinctValues(key);
             assertEquals(1, values.size(), () -> "the rows differ: " + values);
+            requireDeletesWinByTime(key, values.getFirst());
             for (TrueWrite write : of(key)) {
                 if (write.isForced && write.isSafe())
                     requireReflected(write, values.getFirst(), "in the end");

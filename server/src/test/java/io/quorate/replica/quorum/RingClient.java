@@ -110,7 +110,11 @@ final class RingClient {
         if (reply instanceof Reply.Refused(Reply.Reason reason, String why)) {
             tally.accept(reason.name());
             assertNotEquals(Reply.Reason.INVALID, reason, why);
-            assertTrue(reason != Reply.Reason.FUTURE_FLOOR || oracle.hasLosses(), why);
+            assertTrue(
+                    reason != Reply.Reason.FUTURE_FLOOR
+                            || oracle.hasLosses()
+                            || oracle.hasLostEarlyWrite,
+                    why);
             if (time.oneIn(6)) {
                 beginSession();
                 return;
@@ -129,6 +133,9 @@ final class RingClient {
                         ? oracle.delete(key).orElseGet(() -> oracle.put(key))
                         : oracle.put(key);
         write.past.or(context.writes);
+        write.dueMillis =
+                time.millis()
+                        + (terms.timeoutNanos() == 0 ? 1_000 : terms.timeoutNanos() / 1_000_000);
         if (asks(Guarantee.MONOTONIC_WRITES)) write.ordered.or(written);
         if (asks(Guarantee.WRITES_FOLLOW_READS)) write.ordered.or(read);
         var call =

@@ -118,6 +118,8 @@ class RingDisksTest extends RingScene {
         time.pass(10);
         a.disk.store.stall(true);
         assertInstanceOf(Reply.Unknown.class, tryPut(a, 1, "x".repeat(1 << 20)));
+        assertEquals(List.of(b.id), done(tryPut(a, 1, "tea")).replicas());
+        a.takeForDead(b, c);
         assertRefused(Reply.Reason.OVERLOADED, tryPut(a, 1, "milk"));
         assertTrue(shared.unkept().room() < 1 << 20);
         a.post(new Arrival.Stop());

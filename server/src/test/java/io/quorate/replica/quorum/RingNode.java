@@ -145,6 +145,10 @@ final class RingNode extends RingMember {
         else answer.failed(new Failure.ShuttingDown());
     }
 
+    int requestsInFlight() {
+        return process.orElseThrow().resident.requestsInFlight();
+    }
+
     int openCalls() {
         return callers.size();
     }

@@ -42,6 +42,7 @@ final class RingProcess implements Durability, Outbox {
     private final Pieces drafted = new Pieces();
     private final Pieces forced = new Pieces();
     private long wakeNanos = -1;
+    private long pausedSinceNanos = -1;
     private boolean isAlive = true;
 
     RingProcess(RingCluster cluster, RingNode node) {
@@ -56,6 +57,7 @@ final class RingProcess implements Durability, Outbox {
                         _ -> within(20, this::flushStore),
                         cluster::propose,
                         node::wallMillis,
+                        () -> pausedSinceNanos < 0 ? 0 : time.nanos() - pausedSinceNanos,
                         note -> time.trace(() -> node + " " + note));
         Recovered recovered = node.disk.recovered(time.random.nextInt(FETCHED_MAX));
         resident =
@@ -90,11 +92,13 @@ final class RingProcess implements Durability, Outbox {
 
     private void turn() {
         if (node.isPaused) {
+            if (pausedSinceNanos < 0) pausedSinceNanos = time.nanos();
             within(50, this::turn);
             return;
         }
         LogId before = RingStore.applied(node.disk.store);
         resident.turn(time.nanos() + clockOffset, mailbox);
+        pausedSinceNanos = -1;
         node.turns++;
         if (!before.equals(RingStore.applied(node.disk.store))) cluster.watcher.applied(node);
         long wanted = resident.wakeNanos() - clockOffset;

@@ -59,6 +59,7 @@ final class RingSimulation {
             cluster.nodes.forEach(RingNode::restart);
         }
         oracle = new CausalOracle(cluster);
+        oracle.delayMillisMax = 205;
         cluster.watcher = oracle;
     }
 

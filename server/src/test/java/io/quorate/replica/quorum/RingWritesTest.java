@@ -10,16 +10,20 @@ import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.dynamo.Session;
 import io.quorate.replica.Arrival;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Outcomes, contexts, siblings and their limits. */
 class RingWritesTest extends RingScene {
@@ -98,6 +102,59 @@ class RingWritesTest extends RingScene {
         assertEquals(32, get(a, 2).size());
         put(a, 2, "both", context(a, 2));
         assertAllComeTo("both");
+    }
+
+    @Test
+    void manyWritersThatReadFirstFindRoom() {
+        begin(4, RingLimits.defaults());
+        RingNode outside = cluster.nodes.getLast();
+        Bytes ofNothing = context(outside, 2);
+        for (int writer = 0; writer < 100; writer++) put(outside, 2, "milk " + writer, ofNothing);
+        put(a, 2, "all", context(a, 2));
+        assertAllComeTo("all");
+    }
+
+    @Test
+    void aLargeValueWithAContextGoesToAReplicaThatHasRoom() {
+        Bytes seen = put(a, 3, "milk");
+        String large = "x".repeat(1 << 20);
+        for (int writer = 0; writer < 3; writer++) put(a, 3, large, seen);
+        assertRefused(Reply.Reason.SIBLINGS_FULL, call(a, write(3, CART, large, seen)));
+    }
+
+    @Test
+    void aDeleteReadsAsManyReplicasAsItNames() {
+        cluster.cutOff(c);
+        put(c, 1, "milk");
+        lose(Message.Pull.class, Message.Merge.class);
+        done(
+                call(
+                        a,
+                        new Call.Write(
+                                CART,
+                                Optional.empty(),
+                                BLIND,
+                                Call.Counting.REPLICAS,
+                                terms(1),
+                                OptionalInt.of(3))));
+        assertAllComeTo();
+    }
+
+    @Test
+    void aSessionWaitsNoLongerThanItAsks() {
+        begin(4, RingLimits.defaults());
+        session = new Session(Dots.NONE, Dots.NONE, EnumSet.allOf(Session.Guarantee.class));
+        cluster.cutOff(c);
+        put(c, 1, "milk");
+        var terms = new Call.Terms(OptionalInt.of(1), 0, session, 30_000_000);
+        var write = new Call.Write(CART, Optional.of(CART), BLIND, Call.Counting.REPLICAS, terms);
+        for (Call call : List.of(new Call.Get(CART, Call.Repair.CONFIRMED, terms), write)) {
+            for (RingNode at : List.of(a, cluster.nodes.getLast())) {
+                long begun = time.millis();
+                assertRefused(Reply.Reason.BEHIND, call(at, call));
+                assertEquals(40, time.millis() - begun, 10);
+            }
+        }
     }
 
     @Test

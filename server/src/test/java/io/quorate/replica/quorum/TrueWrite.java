@@ -32,6 +32,23 @@ final class TrueWrite {
     boolean isForced;
     boolean isRefused;
 
+    /** Its time, where the last writer wins. */
+    long stamp;
+
+    /** When its caller gives up, and when it got its dot. */
+    long dueMillis = Long.MAX_VALUE;
+
+    long draftedMillis;
+
+    /** Whether it left its coordinator, whose disk was slow, before any disk had it. */
+    boolean isSentEarly;
+
+    /** Its coordinator, until that has forced it. */
+    Optional<RingMember> unforcedAt = Optional.empty();
+
+    /** The deletes of its key that its coordinator knew when it got its dot. */
+    final BitSet seenDeletes = new BitSet();
+
     /** Whether some replica has closed the gap in which it lies. */
     boolean isClosed;
 
@@ -48,6 +65,15 @@ final class TrueWrite {
         this.number = number;
         this.key = key;
         this.value = value;
+    }
+
+    /** Where the last writer wins: whether this is a delete with a later time than a write. */
+    boolean deletesByTime(TrueWrite other) {
+        return value.isEmpty()
+                && isForced
+                && (stamp > other.stamp
+                        || (stamp == other.stamp
+                                && dot.orElseThrow().compareTo(other.dot.orElseThrow()) > 0));
     }
 
     boolean isIn(Dots dots) {

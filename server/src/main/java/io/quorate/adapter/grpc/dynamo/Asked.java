@@ -9,6 +9,7 @@ import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RequestContext;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The checked options of a request to a ring.
@@ -29,13 +30,17 @@ record Asked(RequestContext context, Optional<Token> token, Call.Terms terms) {
     Call.Write write(Bytes key, Optional<Bytes> value) {
         QuorumOptions options = context.getQuorum();
         var counting = options.getSloppy() ? Call.Counting.SLOPPY : Call.Counting.REPLICAS;
-        return new Call.Write(key, value, Requests.bytes(options.getContext()), counting, terms);
+        var r = options.hasR() ? OptionalInt.of(options.getR()) : OptionalInt.empty();
+        return new Call.Write(key, value, Requests.bytes(options.getContext()), counting, terms, r);
     }
 
     /** The same for the next page of a range. */
     Asked continuing(Session session) {
         if (token.isEmpty()) return this;
         return new Asked(
-                context, token, new Call.Terms(terms.quorum(), terms.timeoutNanos(), session));
+                context,
+                token,
+                new Call.Terms(
+                        terms.quorum(), terms.timeoutNanos(), session, terms.sessionWaitNanos()));
     }
 }

@@ -90,6 +90,13 @@ final class Replies {
         return header(asked, found.session()).setQuorum(receipt).build();
     }
 
+    /** Names no write, by which the client knows that its delete is still to be sent. */
+    ResponseHeader ofContext(Reply.Found found) {
+        var receipt =
+                receipt(found).setContext(Payloads.toWire(found.items().getFirst().context()));
+        return headers.ofEpoch(ring.epoch()).setQuorum(receipt).build();
+    }
+
     ResponseHeader ofPage(Asked asked, Reply.Found found) {
         return header(asked, found.session()).setQuorum(receipt(found)).build();
     }

@@ -12,6 +12,8 @@ import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.memory.AnswerRoom;
 import io.quorate.adapter.grpc.memory.Metered;
 import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.v1.DeleteRequest;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Serves the puts, deletes, gets and ranges of a ring. */
 public final class RingKv implements BindableService {
@@ -36,11 +39,14 @@ public final class RingKv implements BindableService {
     private final RingRequests requests;
     private final Replies replies;
     private final AnswerRoom room;
+    private final Supplier<Ring> ring;
+    private final PageWindow window = new PageWindow();
 
     public RingKv(ServedRing ring, Headers headers, Failures failures, AnswerRoom room) {
         this.requests = new RingRequests(ring, headers);
         this.replies = new Replies(ring, headers, failures);
         this.room = room;
+        this.ring = ring.ring();
     }
 
     @Override
@@ -75,7 +81,21 @@ public final class RingKv implements BindableService {
 
     private void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
         Asked asked = requests.delete(request);
-        Call write = asked.write(RingRequests.key(request.getKey()), Optional.empty());
+        Call.Write write = asked.write(RingRequests.key(request.getKey()), Optional.empty());
+        RingSettings settings = ring.get().settings();
+        if (request.getContext().getQuorum().getContextFirst()
+                && write.context().isEmpty()
+                && settings.conflict() == RingSettings.Conflict.SIBLINGS) {
+            answer(
+                    write.read(settings),
+                    Reply.Found.class,
+                    call,
+                    found ->
+                            DeleteResponse.newBuilder()
+                                    .setHeader(replies.ofContext(found))
+                                    .build());
+            return;
+        }
         answer(
                 write,
                 Reply.Done.class,
@@ -116,6 +136,8 @@ public final class RingKv implements BindableService {
         var call = (ServerCallStreamObserver<RangeResponse>) pages;
         Answers.checked(
                 call,
-                () -> new RingRange(request, requests.range(request), call, replies, room).begin());
+                () ->
+                        new RingRange(request, requests.range(request), call, replies, room, window)
+                                .begin());
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.memory.AnswerRoom;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.v1.KeyValue;
@@ -17,17 +18,16 @@ import java.util.List;
 /** Reads a range from a ring page by page, as fast as its caller takes the pages. On the loop. */
 final class RingRange {
 
-    /** The memory that is set aside for a page while the replicas send it. */
-    private static final int PAGE_BYTES = 4 << 20;
-
     private final RangeRequest request;
     private final ServerCallStreamObserver<RangeResponse> call;
     private final Replies replies;
     private final AnswerRoom room;
+    private final PageWindow window;
     private final long limit;
     private Asked asked;
     private Bytes from;
     private long keys;
+    private long lastPageBytes;
     private boolean waitsForCaller;
 
     RingRange(
@@ -35,12 +35,14 @@ final class RingRange {
             Asked asked,
             ServerCallStreamObserver<RangeResponse> call,
             Replies replies,
-            AnswerRoom room) {
+            AnswerRoom room,
+            PageWindow window) {
         this.request = request;
         this.asked = asked;
         this.call = call;
         this.replies = replies;
         this.room = room;
+        this.window = window;
         this.from = Requests.bytes(request.getStart());
         this.limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
     }
@@ -69,8 +71,13 @@ final class RingRange {
     private void goOn() {
         waitsForCaller = !call.isReady();
         if (waitsForCaller || call.isCancelled()) return;
-        if (!room.hasRoom()) {
-            room.whenRoom(this::goOn);
+        if (room.hasRoom()) window.enter(lastPageBytes, this::read);
+        else room.whenRoom(this::goOn);
+    }
+
+    private void read(Runnable over) {
+        if (call.isCancelled()) {
+            over.run();
             return;
         }
         // A key beyond the limit shows that there are more.
@@ -82,11 +89,17 @@ final class RingRange {
                         wanted,
                         asked.repair(),
                         asked.terms());
-        room.gathered(PAGE_BYTES);
-        replies.ask(page, Reply.Found.class, call, () -> room.gathered(-PAGE_BYTES), this::show);
+        replies.ask(page, Reply.Found.class, call, over, this::show);
     }
 
+    /** Nothing is set aside for a page. If there is no room for it, it is read again later. */
     private void show(Reply.Found found) {
+        lastPageBytes = bytes(found);
+        window.saw(lastPageBytes);
+        if (!room.hasRoom()) {
+            room.whenRoom(this::goOn);
+            return;
+        }
         List<Reply.Item> shown = found.items().stream().limit(limit - keys).toList();
         keys += shown.size();
         boolean hasMore = shown.size() < found.items().size();
@@ -101,6 +114,15 @@ final class RingRange {
         asked = asked.continuing(found.session());
         // Not at once: the ring would read all pages in one turn, and keep the node from all else.
         room.whenRoom(this::goOn);
+    }
+
+    private static long bytes(Reply.Found found) {
+        long bytes = 0;
+        for (Reply.Item item : found.items()) {
+            bytes += item.key().size();
+            for (Sibling value : item.values()) bytes += value.bytes();
+        }
+        return bytes;
     }
 
     private RangeResponse.Builder page(List<Reply.Item> items) {

@@ -127,8 +127,12 @@ final class RingRequests {
                     "the session has used a keyspace that this member does not know yet; not done",
                     Failures.notDone(ErrorReason.BEHIND).setRetryAfterMs(Failures.RETRY_AFTER_MS));
         }
+        long waitNanos =
+                context.getWaitMs() > 0 ? Requests.nanos(context.getWaitMs()) : Long.MAX_VALUE;
         return new Asked(
-                context, token, new Call.Terms(quorum, timeoutNanos(context.getQuorum()), session));
+                context,
+                token,
+                new Call.Terms(quorum, timeoutNanos(context.getQuorum()), session, waitNanos));
     }
 
     /** Leaves a part of the call's time for the answer, which says more than a timeout does. */

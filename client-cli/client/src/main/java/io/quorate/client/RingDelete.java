@@ -1,0 +1,80 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Context;
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.RequestContext;
+
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A delete in a quorum keyspace. Without a context it asks for one first, and then carries it. A
+ * delete that read only when it arrived would remove what was written after its caller gave up.
+ * Runs on the client's event loop.
+ */
+final class RingDelete<Q extends MessageLite, R, T extends Answer>
+        implements Undertaking, Completion<T> {
+
+    private final Leg leg;
+    private final Verb<Q, R, T> verb;
+    private final RequestOptions options;
+    private final Function<RequestContext, Q> requests;
+    private final Completion<? super T> caller;
+    private final Context callerContext = Context.current();
+    private volatile Undertaking call;
+    private volatile boolean isCancelled;
+
+    RingDelete(
+            Leg leg,
+            Verb<Q, R, T> verb,
+            RequestOptions options,
+            Function<RequestContext, Q> requests,
+            Completion<? super T> caller) {
+        this.leg = leg;
+        this.verb = verb;
+        this.options = options;
+        this.requests = requests;
+        this.caller = caller;
+        this.call = call(options.askingForContext(), this);
+    }
+
+    private Undertaking call(RequestOptions with, Completion<? super T> end) {
+        Supplier<Q> timed = () -> requests.apply(with.inRing(leg.deadlineNanos()));
+        return new RingCall<>(leg, CallKind.WRITE, verb, timed, end);
+    }
+
+    @Override
+    public void begin() {
+        call.begin();
+    }
+
+    @Override
+    public void run() {
+        call.run();
+    }
+
+    @Override
+    public void cancelFromOutside() {
+        isCancelled = true;
+        call.cancelFromOutside();
+    }
+
+    @Override
+    public void succeeded(T result) {
+        Header header = result.header();
+        if (header.quorum().filter(receipt -> receipt.writes().isEmpty()).isEmpty()) {
+            caller.succeeded(result);
+            return;
+        }
+        callerContext.run(() -> call = call(options.replacing(header.context()), caller));
+        call.begin();
+        if (isCancelled) call.cancelFromOutside();
+    }
+
+    @Override
+    public void failed(KvException why) {
+        caller.failed(why);
+    }
+}
