@@ -207,6 +207,12 @@ final class NodeLog {
         for (Durable record : persist.records()) {
             switch (record) {
                 case Durable.Promised promised -> {}
+                case Durable.Committed(long index) ->
+                        InvariantViolation.require(
+                                index <= handed.last,
+                                "%s records %d as committed, before the entry",
+                                name,
+                                index);
                 case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
                         throw new InvariantViolation("Raft writes " + record);
                 case Durable.Mended mended -> hole = Optional.empty();
@@ -263,6 +269,7 @@ final class NodeLog {
             case Durable.Mended _,
                     Durable.Reaccepted _,
                     Durable.Learned _,
+                    Durable.Committed _,
                     Durable.Superseded _ -> {}
             case Durable.Truncated cut -> durable.last = Math.min(durable.last, cut.from() - 1);
             case Durable.Rebased rebased -> rebase(durable, rebased.base());

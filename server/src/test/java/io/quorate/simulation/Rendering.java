@@ -65,6 +65,7 @@ final class Rendering {
                                 case Durable.Rebased rebased -> "anew behind " + rebased.base();
                                 case Durable.Reaccepted _,
                                         Durable.Learned _,
+                                        Durable.Committed _,
                                         Durable.Superseded _ ->
                                         record.toString();
                                 case Durable.Mended mended -> "mended";

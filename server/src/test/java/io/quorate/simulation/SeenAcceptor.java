@@ -105,6 +105,7 @@ final class SeenAcceptor extends Seen {
                         id);
                 hole = Optional.empty();
             }
+            case Durable.Committed _ -> throw new InvariantViolation("Paxos writes " + record);
             case Durable.Rebased _ -> throw new InvariantViolation(id + " drops all its votes");
         }
     }

@@ -7,7 +7,8 @@ import java.util.SortedMap;
  * What a journal knows about its entries beyond their ids, for an engine that accepts them in any
  * order and more than once.
  *
- * @param learned the index of the last {@link Durable.Learned}. No later entry is {@link Skipped}
+ * @param learned the index of the last {@link Durable.Learned}, above which no entry is {@link
+ *     Skipped}. Without such a record, that of the last {@link Durable.Committed}
  * @param rounds by index, the rounds of later entries that were {@link Durable.Reaccepted}
  */
 public record Acceptances(long learned, SortedMap<Long, Long> rounds) {

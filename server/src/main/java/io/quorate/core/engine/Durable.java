@@ -39,6 +39,12 @@ public sealed interface Durable {
     record Learned(long index) implements Durable {}
 
     /**
+     * The same for an engine whose log has no gaps, and which is safe without this record. It only
+     * lets a restarted node apply its entries before it hears from a leader.
+     */
+    record Committed(long index) implements Durable {}
+
+    /**
      * Removes every entry up to an index, which the state machine durably contains. They may differ
      * from the committed ones. Later entries stay.
      */

@@ -21,6 +21,12 @@ import io.quorate.core.Machine;
 public interface Engine extends Machine<Input, Effect> {
 
     /**
+     * Within this time an engine passes a new commit index to its disk. After a restart it applies
+     * the entries up to there without asking anybody.
+     */
+    long COMMIT_RECORD_NANOS_MAX = 1_000_000_000L;
+
+    /**
      * When the engine needs its next {@link Input.Tick}, on the clock of its steps, if no other
      * input comes. The driver asks after each turn. An early tick does no harm. A tick at this
      * time, with the end of its turn, does the work that was due, so the next answer is later.

@@ -2,6 +2,7 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Engine;
 
 import java.util.ArrayDeque;
 
@@ -51,13 +52,19 @@ final class Bookmark {
 
     void record() {
         recorded = learner.learned();
-        dueNanos = seat.inTimeouts(1);
+        postpone();
         writing.add(new Mark(recorded, storage.record(new Durable.Learned(recorded))));
+    }
+
+    private void postpone() {
+        dueNanos =
+                seat.nowNanos()
+                        + Math.min(seat.config.timeoutNanos(), Engine.COMMIT_RECORD_NANOS_MAX);
     }
 
     void turnEnds() {
         if (recorded == learner.learned()) {
-            dueNanos = seat.inTimeouts(1);
+            postpone();
             return;
         }
         boolean isUrgent = learner.configuration().slot() > recorded;

@@ -42,7 +42,7 @@ final class Commitment {
 
     Commitment(RaftState state) {
         this.state = state;
-        applyingIndex = state.commitIndex();
+        applyingIndex = state.log.appliedIndex();
     }
 
     /**

@@ -57,7 +57,10 @@ final class Outbox {
     long flush(long nowNanos, List<Durable> records) {
         if (!records.isEmpty()) {
             lastTicket++;
-            outstanding.add(new Outstanding(lastTicket, nowNanos));
+            // A leader that only waits to record its commitIndex can do all its work.
+            if (!records.stream().allMatch(Durable.Committed.class::isInstance)) {
+                outstanding.add(new Outstanding(lastTicket, nowNanos));
+            }
             effects.add(new Effect.Persist(lastTicket, records));
         }
         for (Promise promise : promises) {

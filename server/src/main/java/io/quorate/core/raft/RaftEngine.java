@@ -95,6 +95,7 @@ public final class RaftEngine implements Engine {
         followerReads.arm(alarm);
         transfer.arm(alarm);
         commitment.arm(alarm);
+        state.commitRecord.arm(alarm);
         readRounds.arm(alarm);
         if (state.isLeader()) replication.arm(alarm);
         else election.arm(alarm);

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash. The role,
- * the known leader and commitIndex do not. The methods make small steps that keep the rules of each
- * variable. Other classes decide which step to take.
+ * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash. The role and
+ * the known leader do not, and commitIndex only as of its last {@link CommitRecord}. The methods
+ * make small steps that keep the rules of each variable. Other classes decide which step to take.
  */
 final class RaftState {
 
@@ -31,6 +31,7 @@ final class RaftState {
     final Memberships memberships;
     final Mending mending;
     final Word word;
+    final CommitRecord commitRecord;
     final Outbox outbox = new Outbox();
 
     private long nowNanos;
@@ -71,7 +72,17 @@ final class RaftState {
         currentTerm = isTermTaught ? taught : promise.round();
         votedFor = isTermTaught ? Optional.empty() : promise.node();
         promiseIsChanged = isTermTaught;
-        commitIndex = recovered.base().index();
+        commitIndex =
+                Math.max(
+                        recovered.base().index(),
+                        recovered.tailFollows() ? recovered.acceptances().learned() : 0);
+        InvariantViolation.require(
+                commitIndex <= log.lastIndex(),
+                "%d was committed, but the log ends at %d",
+                commitIndex,
+                log.lastIndex());
+        memberships.commit(commitIndex);
+        commitRecord = new CommitRecord(commitIndex);
         long quietNanos = config.isLeaseOn() ? config.electionTimeoutNanos() : 0;
         word = new Word(promise.quietNanos(), quietNanos);
         promiseIsChanged |= word.isLonger();
@@ -273,7 +284,8 @@ final class RaftState {
      * Passes the turn's writes to the disk under one ticket, with the messages that depend on them.
      */
     void flush() {
-        if (!promiseIsChanged && !isJustMended && !log.hasUnhanded()) {
+        boolean isOverdue = commitRecord.isOverdue(nowNanos, commitIndex);
+        if (!promiseIsChanged && !isJustMended && !log.hasUnhanded() && !isOverdue) {
             outbox.flush(nowNanos, List.of());
             return;
         }
@@ -285,6 +297,7 @@ final class RaftState {
         if (isJustMended) records.add(new Durable.Mended());
         isJustMended = false;
         log.takeUnhanded(records);
+        commitRecord.addIfDue(nowNanos, commitIndex, records);
         long ticket = outbox.flush(nowNanos, records);
         log.handedUnder(ticket);
         if (promiseIsChanged) promiseTicket = ticket;

@@ -69,6 +69,7 @@ final class BatchEncoder {
             case Durable.Mended mended -> header(group.value(), Layout.MENDED, (byte) 0, 0);
             case Durable.Reaccepted run -> reaccepted(group, run);
             case Durable.Learned(long index) -> learned(group, index);
+            case Durable.Committed(long index) -> committed(group, index);
             case Durable.Superseded(long index) -> compactionPoint(group, index);
             case Durable.Written written -> {
                 for (Entry entry : written.entries()) entry(group, entry);
@@ -115,6 +116,12 @@ final class BatchEncoder {
     void learned(GroupId group, long index) {
         header(group.value(), Layout.LEARNED, (byte) 0, 8);
         buffer.putLong(index);
+    }
+
+    /** A compaction point of 0 releases nothing. */
+    void committed(GroupId group, long index) {
+        header(group.value(), Layout.COMPACTION_POINT, (byte) 0, Layout.COMMITTED_BODY_BYTES);
+        buffer.putLong(0).putLong(index);
     }
 
     void oldestSegment(long number) {

@@ -38,6 +38,7 @@ final class GroupLog {
     private boolean isRecorded;
 
     private OptionalLong learned = OptionalLong.empty();
+    private long committed;
 
     /** By index, the rounds of entries that were accepted again and are not learned yet. */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
@@ -136,12 +137,21 @@ final class GroupLog {
         rounds.headMap(index, true).clear();
     }
 
+    /** Up to here the entries are committed, by an engine whose log has no gaps. */
+    long committed() {
+        return committed;
+    }
+
+    void committed(long index) {
+        committed = index;
+    }
+
     void reaccepted(long first, long last, long round) {
         for (long index = first; index <= last; index++) rounds.put(index, round);
     }
 
     Acceptances acceptances() {
-        return new Acceptances(learned.orElse(0), new TreeMap<>(rounds));
+        return new Acceptances(learned.orElse(committed), new TreeMap<>(rounds));
     }
 
     void mended() {
@@ -199,6 +209,7 @@ final class GroupLog {
                         Durable.Mended _,
                         Durable.Reaccepted _,
                         Durable.Learned _,
+                        Durable.Committed _,
                         Durable.Superseded _ -> {}
             }
         }

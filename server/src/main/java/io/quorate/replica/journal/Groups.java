@@ -117,6 +117,8 @@ final class Groups {
             words.promise(group.getKey(), group.getValue().promise());
             words.compactionPoint(group.getKey(), group.getValue().released());
             group.getValue().learned().ifPresent(index -> words.learned(group.getKey(), index));
+            long committed = group.getValue().committed();
+            if (committed > 0) words.committed(group.getKey(), committed);
         }
         return words;
     }
@@ -184,7 +186,11 @@ final class Groups {
                                 log.entry(segment, batchAt, offset, end, buffer.getLong(body));
                         case Layout.TRUNCATE_SUFFIX -> log.truncateSuffix(buffer.getLong(body));
                         case Layout.REBASE -> log.rebase(buffer.getLong(body));
-                        case Layout.COMPACTION_POINT -> log.release(buffer.getLong(body));
+                        case Layout.COMPACTION_POINT -> {
+                            log.release(buffer.getLong(body));
+                            if (end + shift - body >= Layout.COMMITTED_BODY_BYTES)
+                                log.committed(buffer.getLong(body + 8));
+                        }
                         case Layout.MENDED -> log.mended();
                         case Layout.LEARNED -> log.learned(buffer.getLong(body));
                         case Layout.REACCEPTED ->

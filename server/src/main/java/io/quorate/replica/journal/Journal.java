@@ -180,6 +180,7 @@ public final class Journal implements AutoCloseable {
                     Durable.Mended _,
                     Durable.Reaccepted _,
                     Durable.Learned _,
+                    Durable.Committed _,
                     Durable.Superseded _ -> {}
         }
         makeRoomFor((int) Layout.recordsBytes(record));

@@ -95,7 +95,11 @@ final class Layout {
     /** Body: the first index that is deleted (8). */
     static final byte TRUNCATE_SUFFIX = 3;
 
-    /** Body: the last index that is not needed any more (8). */
+    /**
+     * Body: the last index that is not needed any more (8). The index up to which a Raft group's
+     * entries are committed (8) may follow. Earlier releases ignore that, as they would not a new
+     * kind of record.
+     */
     static final byte COMPACTION_POINT = 4;
 
     /** Body: the number of the oldest segment that is still needed (8). Its group is 0. */
@@ -122,6 +126,9 @@ final class Layout {
     static final byte LEARNED = 10;
 
     static final int REACCEPTED_BODY_BYTES = 24;
+
+    /** Bytes of the body of a {@link #COMPACTION_POINT} with a commit index. */
+    static final int COMMITTED_BODY_BYTES = 16;
 
     /** Bytes of an entry's body before its payload. */
     static final int ENTRY_BODY_BYTES = 16;
@@ -218,6 +225,7 @@ final class Layout {
             case Durable.Rebased rebased -> idBytes();
             case Durable.Promised promised -> promiseBytes(promised.promise());
             case Durable.Truncated _, Durable.Learned _, Durable.Superseded _ -> numberBytes();
+            case Durable.Committed _ -> RECORD_HEADER_BYTES + COMMITTED_BODY_BYTES;
             case Durable.Reaccepted _ -> RECORD_HEADER_BYTES + REACCEPTED_BODY_BYTES;
             case Durable.Mended mended -> RECORD_HEADER_BYTES;
             case Durable.Written written -> {

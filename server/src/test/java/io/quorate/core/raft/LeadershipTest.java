@@ -87,7 +87,7 @@ class LeadershipTest {
         }
         assertEquals(Role.LEADER, n1.status().role());
         assertTrue(n1.ticks(1).contains("note stepped down in term 2: its disk does not answer"));
-        assertEquals(List.of(), n1.ticks(5_000));
+        assertEquals(List.of("persist #4 committed=1"), n1.ticks(5_000));
         n1.persisted();
         assertTrue(n1.ticks(1).contains("send n2 PreVote term=3 last=2/2"));
     }

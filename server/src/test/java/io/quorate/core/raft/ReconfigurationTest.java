@@ -193,7 +193,7 @@ class ReconfigurationTest {
         assertEquals(Role.LEADER, n1.status().role());
         assertTrue(n1.applied(3).contains("send n2 TimeoutNow term=2"));
         assertEquals(Role.OUTSIDER, n1.status().role());
-        assertEquals(List.of(), n1.ticks(10_000));
+        assertEquals(List.of("persist #5 committed=3"), n1.ticks(10_000));
     }
 
     /** Thesis 4.2.2: it may be the only one whom the others can elect. */
@@ -204,7 +204,8 @@ class ReconfigurationTest {
         n1.persisted();
         assertTrue(n1.ticks(600).contains("send n2 PreVote term=2 last=1/2"));
         n1.receives(2, append(1, 1, 2, 2));
-        assertEquals(List.of("note term 1 has no leader"), n1.ticks(10_000));
+        assertEquals(
+                List.of("note term 1 has no leader", "persist #2 committed=2"), n1.ticks(10_000));
     }
 
     /** A restart forgets what was committed; the membership before the last one surely is. */

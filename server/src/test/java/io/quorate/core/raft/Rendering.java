@@ -83,6 +83,7 @@ final class Rendering {
             case Durable.Rebased(LogId base) -> "rebase=" + base.term() + "/" + base.index();
             case Durable.Truncated(long from) -> "truncate=" + from;
             case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ -> record.toString();
+            case Durable.Committed(long index) -> "committed=" + index;
             case Durable.Mended() -> "mended";
         };
     }

@@ -230,6 +230,7 @@ final class SimulatedServer {
             case Durable.Rebased(LogId base) -> durableLog.clear();
             case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
                     throw new AssertionError("Raft writes " + record);
+            case Durable.Committed _ -> {} // Raft has to be safe without it.
             case Durable.Mended() -> hole = Optional.empty();
             case Durable.Truncated(long from) -> durableLog.tailMap(from, true).clear();
         }

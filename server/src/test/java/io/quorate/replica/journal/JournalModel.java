@@ -47,7 +47,10 @@ final class JournalModel {
                 log.released = rebased.base().index();
             }
             case Durable.Mended mended -> {}
-            case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
+            case Durable.Reaccepted _,
+                    Durable.Learned _,
+                    Durable.Committed _,
+                    Durable.Superseded _ ->
                     throw new AssertionError("no workload writes " + record);
             case Durable.Written written -> {
                 for (Entry entry : written.entries()) log.entries.put(entry.index(), entry);

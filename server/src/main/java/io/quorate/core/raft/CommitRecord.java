@@ -1,0 +1,52 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.engine.Durable;
+import io.quorate.core.engine.Engine;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Keeps a recent commitIndex on the disk. Raft is safe without it (Figure 2). But a server that
+ * restarts without a majority could not tell which of its entries it may apply.
+ *
+ * <p>Nothing waits for the record. A busy server adds it to a write that it makes anyway. A quiet
+ * one writes it once, on a beat that all groups of the node share, and then rests.
+ */
+final class CommitRecord {
+
+    private static final long BEAT_NANOS = Engine.COMMIT_RECORD_NANOS_MAX / 2;
+
+    private long recorded;
+
+    /** From this time on, the next write takes the record along. Empty if there is no news. */
+    private OptionalLong dueNanos = OptionalLong.empty();
+
+    CommitRecord(long recorded) {
+        this.recorded = recorded;
+    }
+
+    /** Whether the record needs a write of its own now. Called at the end of every turn. */
+    boolean isOverdue(long nowNanos, long commitIndex) {
+        if (commitIndex == recorded) return false;
+        if (dueNanos.isEmpty()) dueNanos = OptionalLong.of(nowNanos + BEAT_NANOS);
+        return nowNanos - overdueNanos() >= 0;
+    }
+
+    /** Adds the record to a write, after the entries that it speaks of. */
+    void addIfDue(long nowNanos, long commitIndex, List<Durable> records) {
+        if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;
+        records.add(new Durable.Committed(commitIndex));
+        recorded = commitIndex;
+        dueNanos = OptionalLong.empty();
+    }
+
+    void arm(Alarm alarm) {
+        if (dueNanos.isPresent()) alarm.at(overdueNanos());
+    }
+
+    private long overdueNanos() {
+        return Alarm.nextBeat(dueNanos.orElseThrow(), BEAT_NANOS);
+    }
+}
