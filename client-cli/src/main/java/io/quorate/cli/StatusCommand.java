@@ -166,6 +166,7 @@ final class StatusCommand extends Subcommand {
                 .field("applied_index", status.appliedIndex())
                 .field("lag", lag)
                 .field("last_index", status.lastIndex())
+                .field("last_term", status.lastTerm())
                 .field("first_index", status.firstIndex())
                 .field("journal_bytes", status.journalBytes())
                 .field("store_bytes", status.storeBytes())

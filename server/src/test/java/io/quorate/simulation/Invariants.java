@@ -35,6 +35,9 @@ final class Invariants {
     private final List<? extends Seen> nodes;
     private final TreeMap<Long, NodeId> leaders = new TreeMap<>();
 
+    /** The highest term of an entry that any node has applied. */
+    private long appliedTerm;
+
     private IntConsumer whenElected = node -> {};
 
     /**
@@ -195,9 +198,24 @@ final class Invariants {
         if (entry.index() > ledger.applied() && entry.payload().equals(Releases.RAISE)) {
             counts.saw(Situation.VERSION_RAISED);
         }
+        if (entry.index() > ledger.applied()) requireNotOvertaken(entry);
         ledger.applied(seen.id.name(), entry, chain);
         order.applies(seen.id, entry.index());
         seen.applied = entry.index();
+    }
+
+    /**
+     * What the manual promises after "unknown": a write that a leader has taken never takes effect
+     * after a later leader has answered a read or a write. It answers none before an entry of its
+     * own is applied.
+     */
+    private void requireNotOvertaken(Entry entry) {
+        InvariantViolation.require(
+                entry.kind() != Entry.Kind.COMMAND || entry.term() >= appliedTerm,
+                "the command %s takes effect after an entry of term %d",
+                entry.id(),
+                appliedTerm);
+        appliedTerm = Math.max(appliedTerm, entry.term());
     }
 
     /** The disk has everything of a node up to a ticket; nobody was told yet. */

@@ -33,6 +33,7 @@ final class PaxosProtocol implements Protocol, Electorate {
     private final Counts counts;
     private final Choices choices;
     private final List<SeenAcceptor> nodes;
+    private final Set<Long> roundsLed = new TreeSet<>();
 
     /** The last slot that any node has learned. */
     private long learned;
@@ -104,6 +105,12 @@ final class PaxosProtocol implements Protocol, Electorate {
             case Accept accept -> {
                 requirePromised(seen, accept.round(), seen.id);
                 for (Entry value : accept.values()) choices.proposed(accept.round(), value);
+                require(
+                        accept.values().isEmpty()
+                                || accept.opening() <= choices.last()
+                                || accept.values().getLast().index() <= accept.opening(),
+                        "%s proposes above its opening, which is not chosen",
+                        seen.id);
             }
             case Accepted answer -> {
                 requirePromised(seen, answer.round(), to);
@@ -160,6 +167,8 @@ final class PaxosProtocol implements Protocol, Electorate {
     @Override
     public void elected(int node) {
         SeenAcceptor leader = nodes.get(node);
+        // A leader that resumes its ballot has passed phase 1 before, maybe with other members.
+        if (!roundsLed.add(leader.term)) return;
         Set<NodeId> promisers = where(it -> it.hasPromised(leader.term, leader.id));
         require(
                 choices.eraOf(leader.commit + 1).quorums().isQuorum(Purpose.ELECT, promisers),

@@ -19,6 +19,8 @@ import java.util.List;
  * @param clusterVersion the version of the formats that all members understand. The leader raises
  *     it when every member runs a newer release; older releases then cannot take part any more
  * @param writeQuorum how many voters must hold a write, if fewer than a majority; 0 for a majority
+ * @param lastTerm the highest term in its log; 0 from an older release. Of two logs, that with the
+ *     higher one is newer, and only if these are equal that with the higher {@code lastIndex}
  */
 public record MemberStatus(
         String address,
@@ -39,8 +41,53 @@ public record MemberStatus(
         long compactedRevision,
         long removedRevision,
         int clusterVersion,
-        int writeQuorum)
+        int writeQuorum,
+        long lastTerm)
         implements Answer {
+
+    /** The status of a member that does not name its last term. */
+    public MemberStatus(
+            String address,
+            Header header,
+            String version,
+            String engine,
+            Role role,
+            String leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            long firstIndex,
+            long journalBytes,
+            long storeBytes,
+            List<Peer> members,
+            Phase phase,
+            List<String> removedIds,
+            long compactedRevision,
+            long removedRevision,
+            int clusterVersion,
+            int writeQuorum) {
+        this(
+                address,
+                header,
+                version,
+                engine,
+                role,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                firstIndex,
+                journalBytes,
+                storeBytes,
+                members,
+                phase,
+                removedIds,
+                compactedRevision,
+                removedRevision,
+                clusterVersion,
+                writeQuorum,
+                0);
+    }
 
     /** The status in a group that writes to a majority. */
     public MemberStatus(

@@ -208,7 +208,8 @@ final class Wire {
                 response.getCompactedRevision(),
                 response.getRemovedRevision(),
                 Math.max(response.getClusterVersion(), 1),
-                response.getWriteQuorum());
+                response.getWriteQuorum(),
+                response.getLastTerm());
     }
 
     static MemberStatus.Role role(io.quorate.v1.Role role) {

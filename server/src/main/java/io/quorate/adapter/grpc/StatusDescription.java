@@ -53,6 +53,7 @@ final class StatusDescription {
                         .setCommitIndex(engine.commitIndex())
                         .setAppliedIndex(state.applied().index())
                         .setLastIndex(engine.lastIndex())
+                        .setLastTerm(engine.lastTerm())
                         .setFirstIndex(storage.journalFirstIndex())
                         .setJournalBytes(storage.journalBytes())
                         .setStoreBytes(storage.storeBytes())

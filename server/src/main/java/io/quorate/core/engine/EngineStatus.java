@@ -12,7 +12,10 @@ import java.util.SortedMap;
  * @param round its term or ballot round
  * @param leader the leader that the node knows, which may be the node itself
  * @param commitIndex the highest index that it knows to be committed
- * @param lastIndex the last index of its log, durable or not
+ * @param lastIndex the last index of its log, durable or not. Under Paxos the log ends at its first
+ *     gap
+ * @param lastTerm the highest term, or origin, in that log. Of two logs, that with the higher one
+ *     is newer, and only if these are equal the longer one
  * @param matchIndexes on a leader: the highest index known to be durable on each other member
  * @param members the membership in force
  * @param membersIndex the index of that membership's entry; 0 if the group began with it
@@ -24,13 +27,14 @@ public record EngineStatus(
         Optional<NodeId> leader,
         long commitIndex,
         long lastIndex,
+        long lastTerm,
         SortedMap<NodeId, Long> matchIndexes,
         Members members,
         long membersIndex,
         OpenSlots openSlots)
         implements Bearings {
 
-    /** The status of an engine whose log grows in order. */
+    /** The status of an engine whose log grows in order, and ends in its current term. */
     public EngineStatus(
             Role role,
             long round,
@@ -46,6 +50,7 @@ public record EngineStatus(
                 leader,
                 commitIndex,
                 lastIndex,
+                round,
                 matchIndexes,
                 members,
                 membersIndex,

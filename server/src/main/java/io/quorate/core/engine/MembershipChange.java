@@ -84,7 +84,11 @@ public sealed interface MembershipChange {
                         }
                         yield firstUnknown(members, before, ids).or(() -> firstVoter(before, ids));
                     }
-                    case WriteQuorum _ -> Optional.empty();
+                    // A caller who asks again must not take a change under way for done.
+                    case WriteQuorum(int size) ->
+                            members.isChanging() && size == before.writeQuorum()
+                                    ? Optional.of(new Refusal.ChangeInProgress())
+                                    : Optional.empty();
                     case Readdress(var addresses) -> {
                         addresses.forEach(
                                 (id, address) ->

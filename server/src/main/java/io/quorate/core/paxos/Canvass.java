@@ -6,6 +6,7 @@ import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.paxos.PaxosMessage.Poll;
 import io.quorate.core.paxos.PaxosMessage.PollReply;
 
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -33,6 +34,9 @@ final class Canvass {
 
     /** The voters that would promise, with how far each has learned. */
     private final TreeMap<NodeId, Long> willing = new TreeMap<>();
+
+    /** The round that each of the other willing voters has promised. */
+    private final TreeMap<NodeId, Long> promises = new TreeMap<>();
 
     private long deadlineNanos;
     private String why = "";
@@ -102,6 +106,7 @@ final class Canvass {
         failures++;
         backOff();
         willing.clear();
+        promises.clear();
         willing.put(seat.self, learner.learned());
         for (NodeId voter : learner.members().voters()) {
             if (!voter.equals(seat.self)) seat.send(voter, new Poll(attempt));
@@ -111,7 +116,16 @@ final class Canvass {
     void receive(NodeId from, PollReply reply) {
         boolean counts =
                 isPolling() && reply.attempt() == attempt && learner.quorums().isVoter(from);
-        if (counts && reply.isWilling()) willing.put(from, reply.learned());
+        if (!counts || !reply.isWilling()) return;
+        willing.put(from, reply.learned());
+        promises.put(from, reply.promised());
+    }
+
+    /** This node, and the willing voters of its poll that have promised no round above this one. */
+    Set<NodeId> willingIn(long round) {
+        var voters = new TreeSet<>(willing.keySet());
+        voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);
+        return voters;
     }
 
     /** A voter that has learned more counts once this node has caught up, as it does in phase 1. */

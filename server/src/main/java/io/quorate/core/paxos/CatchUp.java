@@ -13,38 +13,74 @@ import java.util.function.LongSupplier;
 /**
  * Asks a node that has learned more for the chosen values, piece by piece. A chosen value is the
  * same everywhere, so this needs no ballot, and any node may be the teacher.
+ *
+ * <p>On a slow link a piece takes long, and the teacher's other messages wait behind it. So silence
+ * is no reason to ask again. A request is repeated only if the teacher is heard after the piece was
+ * due.
  */
 final class CatchUp {
 
     private record Teacher(NodeId id, long learned, long heardAtNanos) {}
 
+    /**
+     * @param sinceNanos when the piece was first asked for, unless that request was lost
+     * @param dueNanos whatever comes from the teacher after this time has overtaken the piece
+     */
+    private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
+
+    /** Lost requests make the wait grow up to so many heartbeats. */
+    private static final int BACKOFF_HEARTBEATS_MAX = 16;
+
+    /** The longest wait for a piece, however slow the last one was. */
+    private static final long WAIT_NANOS_MAX = 10_000_000_000L;
+
     private final Roles roles;
     private final Seat seat;
     private final Learner learner;
-    private final Retry retry;
     private Optional<Teacher> teacher = Optional.empty();
-    private long askedFrom;
+    private Optional<Request> request = Optional.empty();
+
+    /** How long a piece may take: twice as long as the last one. */
+    private long waitNanos;
 
     CatchUp(Roles roles) {
         this.roles = roles;
         seat = roles.seat();
         learner = roles.learner();
-        retry = new Retry(seat);
     }
 
     /** A node has said how far it has learned. A teacher that is still of use stays. */
     void heard(NodeId node, long learned) {
-        if (teacher.isEmpty() || !teacher.get().id().equals(node)) {
-            if (learned <= learner.learned() || hasTeacher()) return;
-            retry.reset();
-        }
-        teacher = Optional.of(new Teacher(node, learned, seat.nowNanos()));
+        if (isTeacher(node) || (learned > learner.learned() && !hasTeacher()))
+            teacher = Optional.of(new Teacher(node, learned, seat.nowNanos()));
+    }
+
+    /** What was on its way from this node is lost. */
+    void connectionClosed(NodeId node) {
+        if (!isTeacher(node)) return;
+        teacher = Optional.empty();
+        request = Optional.empty();
+    }
+
+    private boolean isTeacher(NodeId node) {
+        return teacher.isPresent() && teacher.get().id().equals(node);
+    }
+
+    private boolean isBehindTeacher() {
+        return teacher.isPresent() && teacher.get().learned() > learner.learned();
     }
 
     private boolean hasTeacher() {
-        return teacher.isPresent()
-                && teacher.get().learned() > learner.learned()
-                && seat.isRecent(teacher.get().heardAtNanos());
+        long silenceNanosMax = Math.max(seat.config.timeoutNanos(), waitNanos);
+        return isBehindTeacher() && !seat.hasCome(teacher.get().heardAtNanos() + silenceNanosMax);
+    }
+
+    /** A piece with news has come. */
+    void answered() {
+        request.ifPresent(
+                it ->
+                        waitNanos =
+                                Math.min(2 * (seat.nowNanos() - it.sinceNanos()), WAIT_NANOS_MAX));
     }
 
     /** The chosen values in an answer that continue what this node has learned. */
@@ -62,18 +98,31 @@ final class CatchUp {
      */
     void turnEnds(LongSupplier lastLacking) {
         long next = learner.learned() + 1;
-        if (next != askedFrom) retry.reset();
-        if (!wants() || !retry.attempt()) return;
-        askedFrom = next;
+        if (request.isPresent() && request.get().first() != next) request = Optional.empty();
+        if (!isBehindTeacher()) waitNanos = 0;
+        if (!isDue()) return;
+        NodeId to = teacher.orElseThrow().id();
+        long heartbeat = seat.config.heartbeatNanos();
+        long sinceNanos = seat.nowNanos();
+        if (request.isEmpty()) waitNanos = Math.max(waitNanos, heartbeat);
+        else if (!request.get().to().equals(to)) sinceNanos = request.get().sinceNanos();
+        else
+            waitNanos =
+                    Math.max(
+                            waitNanos, Math.min(2 * waitNanos, BACKOFF_HEARTBEATS_MAX * heartbeat));
+        request = Optional.of(new Request(to, next, sinceNanos, seat.nowNanos() + waitNanos));
         long last = Math.clamp(lastLacking.getAsLong(), next, teacher.get().learned());
-        seat.send(teacher.get().id(), new Want(new Span(next, last)));
+        seat.send(to, new Want(new Span(next, last)));
     }
 
     void arm(Alarm alarm) {
-        if (wants()) retry.arm(alarm);
+        if (isDue()) alarm.atOnce();
     }
 
-    private boolean wants() {
-        return hasTeacher() && !roles.isCongested();
+    private boolean isDue() {
+        if (!hasTeacher() || roles.isCongested()) return false;
+        return request.isEmpty()
+                || !isTeacher(request.get().to())
+                || teacher.get().heardAtNanos() - request.get().dueNanos() >= 0;
     }
 }

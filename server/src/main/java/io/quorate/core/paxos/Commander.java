@@ -78,9 +78,11 @@ final class Commander {
 
     /**
      * Phase 2a. The node's own acceptor comes first, and its votes are what the others are sent.
+     *
+     * @param limit no later slot is proposed yet
      */
-    void propose() {
-        long last = stopSign.map(this::lastBefore).orElse(placed);
+    void propose(long limit) {
+        long last = Math.min(limit, stopSign.map(this::lastBefore).orElse(placed));
         if (proposed >= last) return;
         var values = new ArrayList<Entry>();
         for (; proposed < last; proposed++) values.add(waiting.remove());

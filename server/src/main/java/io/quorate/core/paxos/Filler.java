@@ -8,7 +8,8 @@ import io.quorate.core.engine.LogId;
  *
  * <p>Paxos may so choose a leader's later command without its earlier one. But the writes of a
  * pipeline rely on those before them, and a timed command on the time stamp before it. So a command
- * that does not follow a value of its own leader is applied as a filler too, on every replica.
+ * that does not follow a value of its own leader is applied as a filler too, on every replica. That
+ * also voids an old leader's commands above a later leader's opening.
  */
 final class Filler {
 

@@ -1,6 +1,5 @@
 package io.quorate.core.paxos;
 
-import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.paxos.PaxosMessage.Accepted;
@@ -68,6 +67,8 @@ final class Flights {
             bytes -= flying.remove(i).bytes();
             if (i == 0) restartTimer();
         }
+        // A slow link is silent while it carries a flight. Only an answer without it shows a loss.
+        if (seat.hasCome(timeoutAtNanos)) loseAll();
     }
 
     void loseAll() {
@@ -77,10 +78,9 @@ final class Flights {
         bytes = 0;
     }
 
-    /** Forgets the acceptances of chosen slots, and notices flights that have taken too long. */
+    /** Forgets the acceptances of chosen slots. */
     void look(long chosen) {
         accepted.forgetThrough(chosen);
-        if (seat.hasCome(timeoutAtNanos)) loseAll();
     }
 
     /**
@@ -116,9 +116,5 @@ final class Flights {
 
     private void restartTimer() {
         timeoutAtNanos = seat.nowNanos() + PaxosConfig.RETRANSMIT_NANOS;
-    }
-
-    void arm(Alarm alarm) {
-        if (!flying.isEmpty()) alarm.at(timeoutAtNanos);
     }
 }

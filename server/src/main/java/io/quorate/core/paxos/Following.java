@@ -28,7 +28,7 @@ final class Following {
     // What is known of the last ballot whose values have come.
     private long round;
     private Spans accepted = new Spans();
-    private long lastAccepted;
+
     private long chosen;
     private long opening;
     private long readRound;
@@ -45,11 +45,6 @@ final class Following {
 
     Optional<NodeId> leader() {
         return leader;
-    }
-
-    /** The highest slot that this node has accepted from its last leader. */
-    long lastAccepted() {
-        return lastAccepted;
     }
 
     /** The end of the last gap among the leader's chosen slots, so that one request closes all. */
@@ -84,7 +79,7 @@ final class Following {
     private void begin(Accept first) {
         round = first.round();
         accepted = new Spans();
-        lastAccepted = 0;
+
         chosen = 0;
         opening = first.opening();
         readRound = 0;
@@ -98,7 +93,6 @@ final class Following {
         if (open.first() > open.last() || !hasRoomFor(open)) return;
         acceptor.accept(values.subList((int) (open.first() - offered.first()), values.size()));
         accepted.add(open.first(), open.last());
-        lastAccepted = Math.max(lastAccepted, open.last());
     }
 
     /** The next slot has room in a full window too, because only it can empty the window. */

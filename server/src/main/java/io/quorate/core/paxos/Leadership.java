@@ -21,6 +21,11 @@ import java.util.Set;
  * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op, its
  * opening, and then commands. If phase 1 found a membership, the ballot has no opening. It only
  * gets that membership chosen, and the new members decide about the next ballot.
+ *
+ * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So the
+ * opening of every later leader lies above this one, and makes {@link Filler}s of the commands that
+ * it did not find. Otherwise a third leader could find the opening and its commands above the
+ * second one's writes, and they would undo those.
  */
 final class Leadership {
 
@@ -41,6 +46,9 @@ final class Leadership {
     private final long opening;
     private final long finishByNanos;
 
+    /** The last slot whose caller may have been told that the outcome is unknown. */
+    private long lastInDoubt;
+
     Leadership(Roles roles, long round, List<Entry> found) {
         this.roles = roles;
         seat = roles.seat();
@@ -54,6 +62,7 @@ final class Leadership {
         found.forEach(commander::place);
         opening = commander.stopSign().isPresent() ? 0 : commander.placed() + 1;
         if (isOpen()) commander.place(Entry.noOp(round, opening));
+        lastInDoubt = opening;
     }
 
     /** Whether the ballot takes commands. */
@@ -61,9 +70,9 @@ final class Leadership {
         return opening > 0;
     }
 
-    /** Whether the leader has learned all that earlier ballots may have chosen. */
+    /** Whether the leader has learned all that may be chosen from before it led. */
     boolean hasBegun() {
-        return isOpen() && learner.learned() >= opening;
+        return isOpen() && learner.learned() >= lastInDoubt;
     }
 
     /** Whether a ballot without an opening has done its work. */
@@ -137,7 +146,7 @@ final class Leadership {
 
     /** Proposes what may be proposed, and tells each peer what is due. */
     void speak() {
-        commander.propose();
+        commander.propose(isOpen() && learner.learned() < opening ? opening : Long.MAX_VALUE);
         if (hasBegun()) reads.turnEnds();
         peers.endFarewells();
         long keptByAll = roles.bookmark().kept();
@@ -190,6 +199,13 @@ final class Leadership {
         if (!isOpen()) return;
         seat.note(new Event.SteppedDown(commander.round, why));
         reads.end();
+        reconfiguration.end();
         seat.emit(new Effect.LeadershipEnded());
+    }
+
+    /** Goes on after {@link #end}, with these acceptors, which have promised no later ballot. */
+    void resume(Set<NodeId> acceptors) {
+        lastInDoubt = commander.placed();
+        for (NodeId id : acceptors) peers.find(id).ifPresent(Peer::heard);
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.Recovered;
@@ -25,6 +26,7 @@ final class Learner {
     private final SlotWindow open;
     private Configuration configuration;
     private long learned;
+    private long highestOrigin;
     private long written;
     private long superseded;
     private long keptByAll;
@@ -34,6 +36,9 @@ final class Learner {
         this.storage = storage;
         this.open = open;
         long base = recovered.base().index();
+        highestOrigin = recovered.base().term();
+        for (LogId skipped : recovered.skipped().lastOfTerms())
+            highestOrigin = Math.max(highestOrigin, skipped.term());
         learned = Math.max(base, recovered.acceptances().learned());
         written = learned;
         configuration = new Configuration(base, recovered.members());
@@ -47,6 +52,11 @@ final class Learner {
     /** All slots up to this one are chosen, and their values are here. */
     long learned() {
         return learned;
+    }
+
+    /** The last learned slot, with the highest origin up to there. */
+    LogId last() {
+        return new LogId(highestOrigin, learned);
     }
 
     /** Up to this slot, a crash leaves the chosen values. */
@@ -100,6 +110,7 @@ final class Learner {
     private void move(Held held) {
         open.removeThrough(held.value().index());
         chosen.put(held);
+        highestOrigin = Math.max(highestOrigin, held.value().term());
         if (held.value().kind() == Entry.Kind.MEMBERSHIP)
             configuration = Configuration.of(held.value());
     }
@@ -109,7 +120,9 @@ final class Learner {
      *
      * @param members empty if the group still has its first ones
      */
-    void learnSnapshot(long base, Members members) {
+    void learnSnapshot(LogId end, Members members) {
+        long base = end.index();
+        highestOrigin = Math.max(highestOrigin, end.term());
         learned = base;
         written = base;
         open.removeThrough(base);

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
 
@@ -15,14 +16,14 @@ final class PaxosBearings implements Bearings {
 
     private final Roles roles;
     private final Proposer proposer;
-    private final Following following;
+
     private EngineStatus.Role reportedRole;
     private Optional<NodeId> reportedLeader = Optional.empty();
 
-    PaxosBearings(Roles roles, Proposer proposer, Following following) {
+    PaxosBearings(Roles roles, Proposer proposer) {
         this.roles = roles;
         this.proposer = proposer;
-        this.following = following;
+
         reportedRole = role();
     }
 
@@ -55,10 +56,13 @@ final class PaxosBearings implements Bearings {
 
     @Override
     public long lastIndex() {
-        Optional<Leadership> leading = proposer.leading();
-        return leading.isPresent()
-                ? leading.get().commander.placed()
-                : Math.max(commitIndex(), following.lastAccepted());
+        return last().index();
+    }
+
+    private LogId last() {
+        return proposer.leading()
+                .map(it -> new LogId(it.commander.round, it.commander.placed()))
+                .orElseGet(() -> roles.acceptor().open.lastAfter(roles.learner().last()));
     }
 
     @Override
@@ -67,12 +71,14 @@ final class PaxosBearings implements Bearings {
     }
 
     EngineStatus copy() {
+        LogId last = last();
         return new EngineStatus(
                 role(),
                 round(),
                 leader(),
                 commitIndex(),
-                lastIndex(),
+                last.index(),
+                last.term(),
                 proposer.leading()
                         .map(it -> it.peers.learned())
                         .orElse(Collections.emptySortedMap()),

@@ -48,7 +48,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /** Leases are safe while no member's clock strays further from the true rate than this. */
     static final int DRIFT_PERCENT = 5;
 
-    /** Values are sent again if none is acknowledged for this long. */
+    /** Values are sent again if an answer that comes this much later still lacks them. */
     static final long RETRANSMIT_NANOS = 200_000_000;
 
     /** The largest command, which fits into a message and into a batch of the journal. */

@@ -71,7 +71,7 @@ public final class PaxosEngine implements Engine {
         requests = new Requests(seat, proposer, following);
         catchUp = new CatchUp(roles);
         teaching = new Teaching(roles);
-        bearings = new PaxosBearings(roles, proposer, following);
+        bearings = new PaxosBearings(roles, proposer);
     }
 
     @Override
@@ -115,7 +115,10 @@ public final class PaxosEngine implements Engine {
             case Input.SnapshotInstalled it -> snapshotInstalled(it.base(), it.members());
             case Input.Met it ->
                     roles.incarnations().met(it.node(), it.incarnation(), learner.members());
-            case Input.ConnectionClosed(NodeId peer) -> proposer.connectionClosed(peer);
+            case Input.ConnectionClosed(NodeId peer) -> {
+                proposer.connectionClosed(peer);
+                catchUp.connectionClosed(peer);
+            }
             case Input.TurnEnds() -> turnEnds();
         }
         bearings.reportChanges();
@@ -130,7 +133,7 @@ public final class PaxosEngine implements Engine {
             roles.start();
             proposer.standBack("it starts");
         } else if (proposer.isInPhase2() && !seat.isRecent(before)) {
-            proposer.standBack("it was paused");
+            proposer.stepDown("it was paused");
         }
     }
 
@@ -179,7 +182,7 @@ public final class PaxosEngine implements Engine {
         roles.delivery().snapshotInstalled(base);
         if (base.index() <= learner.learned()) return;
         if (proposer.isInPhase2()) proposer.standBack("a snapshot has overtaken its ballot");
-        learner.learnSnapshot(base.index(), members);
+        learner.learnSnapshot(base, members);
     }
 
     private void receive(NodeId from, PeerMessage any) {
@@ -234,6 +237,7 @@ public final class PaxosEngine implements Engine {
 
     private void learn(NodeId from, Values answer) {
         List<Entry> chosen = catchUp.news(answer);
+        if (!chosen.isEmpty()) catchUp.answered();
         proposer.learns(chosen);
         learner.learnValues(chosen);
         proposer.receive(answer);

@@ -28,7 +28,8 @@ final class Peer {
     private long goal;
 
     private long goalSetNanos;
-    private boolean wasGoalReachedInTime;
+    private boolean hasReachedGoal;
+    private boolean wasLate;
 
     Peer(Seat seat, NodeId id, long chosen) {
         this.seat = seat;
@@ -70,7 +71,12 @@ final class Peer {
      * Whether it learns what is chosen within a timeout, so that as a voter it would delay nobody.
      */
     boolean keepsUp() {
-        return wasGoalReachedInTime && seat.isRecent(goalSetNanos);
+        return hasReachedGoal && !lags();
+    }
+
+    /** Whether it is known to take longer. A new leader does not know that of anybody. */
+    boolean lags() {
+        return wasLate || !seat.isRecent(goalSetNanos);
     }
 
     boolean grantsLease() {
@@ -81,15 +87,20 @@ final class Peer {
         if (nanos - leaseEndNanos > 0) leaseEndNanos = nanos;
     }
 
-    void answered(Accepted answer, long chosen) {
+    void heard() {
         heardAtNanos = seat.nowNanos();
+    }
+
+    void answered(Accepted answer, long chosen) {
+        heard();
         learned = Math.max(learned, answer.learned());
         kept = Math.max(kept, answer.kept());
         if (answer.readRound() <= toldRound)
             confirmedRound = Math.max(confirmedRound, answer.readRound());
         flights.answered(answer);
         if (learned < goal) return;
-        wasGoalReachedInTime = seat.isRecent(goalSetNanos);
+        hasReachedGoal = true;
+        wasLate = !seat.isRecent(goalSetNanos);
         goal = chosen;
         goalSetNanos = seat.nowNanos();
     }
@@ -110,7 +121,7 @@ final class Peer {
     }
 
     void arm(Alarm alarm, long chosen) {
-        flights.arm(alarm);
+
         alarm.ifAhead(heardAtNanos + seat.config.timeoutNanos());
         if (toldLearned < chosen) alarm.at(toldAtNanos + NOTICE_NANOS);
     }

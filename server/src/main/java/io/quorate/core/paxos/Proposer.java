@@ -11,6 +11,7 @@ import io.quorate.core.paxos.PaxosMessage.Promise;
 import io.quorate.core.paxos.PaxosMessage.Refused;
 import io.quorate.core.paxos.PaxosMessage.TakeOver;
 import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.vote.Quorums;
 
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +22,16 @@ import java.util.random.RandomGenerator;
  * The proposer. It has at most one ballot, which a {@link Canvass} begins, a {@link Scout} takes
  * through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may lead,
  * whatever it holds.
+ *
+ * <p>With a small write quorum, a ballot may work where no other could pass phase 1. So a leader
+ * that steps down keeps its ballot. If its next poll is not won, but finds a write quorum that has
+ * promised no later one, it leads in that ballot again. That needs no phase 1: to the acceptors the
+ * proposer was only slow.
  */
 final class Proposer {
+
+    /** A ballot whose leader has stepped down, and how far the node had learned then. */
+    private record Suspended(Leadership ballot, long learned) {}
 
     final HandOver handOver;
     private final Roles roles;
@@ -31,6 +40,7 @@ final class Proposer {
     private final Canvass canvass;
     private Optional<Scout> scout = Optional.empty();
     private Optional<Leadership> leadership = Optional.empty();
+    private Optional<Suspended> suspended = Optional.empty();
 
     /** The highest round that this node has heard of. */
     private long highestRound;
@@ -68,8 +78,32 @@ final class Proposer {
         leadership.ifPresent(ended -> ended.end(why));
         leadership = Optional.empty();
         scout = Optional.empty();
+        suspended = Optional.empty();
         handOver.leadershipEnded();
         canvass.standBack();
+    }
+
+    /** Stops leading, but keeps a ballot that no other may be able to replace. */
+    void stepDown(String why) {
+        Optional<Leadership> kept =
+                leading().filter(_ -> Quorums.isFlexible(roles.learner().members()));
+        standBack(why);
+        suspended = kept.map(ballot -> new Suspended(ballot, roles.learner().learned()));
+    }
+
+    /** Resumes the suspended ballot if the poll that has just failed shows that it still works. */
+    private boolean resumes() {
+        // What the node has learned from others meanwhile may not be what this ballot proposed.
+        suspended = suspended.filter(it -> it.learned() == roles.learner().learned());
+        if (suspended.isEmpty() || !canvass.isPolling() || !mayLead()) return false;
+        Leadership ballot = suspended.get().ballot();
+        Set<NodeId> acceptors = canvass.willingIn(ballot.commander.round);
+        if (!ballot.commander.decide(acceptors)) return false;
+        ballot.resume(acceptors);
+        leadership = Optional.of(ballot);
+        suspended = Optional.empty();
+        canvass.standBack();
+        return true;
     }
 
     /** Gives up its ballot, and asks at once for another. Voters with a live leader say no. */
@@ -80,8 +114,8 @@ final class Proposer {
 
     void tick() {
         handOver.tick(leader());
-        leadership.flatMap(Leadership::whyUnfit).ifPresent(this::standBack);
-        if (isInPhase2() || !seat.hasCome(canvass.deadlineNanos())) return;
+        leadership.flatMap(Leadership::whyUnfit).ifPresent(this::stepDown);
+        if (isInPhase2() || !seat.hasCome(canvass.deadlineNanos()) || resumes()) return;
         following.forgetLeader();
         scout = Optional.empty();
         if (!mayLead()) canvass.standBack();
@@ -110,6 +144,7 @@ final class Proposer {
 
     private void beginBallot(long inherits) {
         following.forgetLeader();
+        suspended = Optional.empty();
         canvass.awaitBallot();
         scout = Optional.of(new Scout(roles, nextBallot(), inherits));
     }
@@ -151,7 +186,7 @@ final class Proposer {
         if (leadership.isEmpty()) return;
         Set<NodeId> others = leadership.get().peers.where(_ -> true);
         if (!roles.learner().quorums().isQuorum(Purpose.ELECT, others)) return;
-        standBack("nobody took over from it");
+        stepDown("nobody took over from it");
         canvass.letOthersFirst();
     }
 
@@ -201,7 +236,9 @@ final class Proposer {
         if (refused.round() != roles.acceptor().promised().round()) return;
         if (isInPhase2()) {
             if (leadership.get().outlasts(from) || handOver.hasTold(from)) return;
-            startOver(from + " has promised ballot " + refused.promised());
+            String why = from + " has promised ballot " + refused.promised();
+            stepDown(why);
+            canvass.beginAtOnce(why);
         } else if (scout.isPresent()) {
             scout = Optional.empty();
             canvass.backOff();

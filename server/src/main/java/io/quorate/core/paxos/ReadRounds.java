@@ -85,7 +85,9 @@ final class ReadRounds {
     /** The leadership has ended. */
     void end() {
         for (Round round : rounds) answer(round.readers(), OptionalLong.empty());
+        rounds.clear();
         answer(arrived, OptionalLong.empty());
+        arrived.clear();
     }
 
     private void answer(List<Reader> readers, OptionalLong slot) {

@@ -20,7 +20,9 @@ import java.util.TreeSet;
  * say how far a change is, so the next leader continues it.
  *
  * <p>Each step waits until a write quorum has durably learned the one before. From then on every
- * phase 1 meets a node that knows of it, so the voters before it are never needed again.
+ * phase 1 meets a node that knows of it, so the voters before it are never needed again. And a
+ * write quorum then holds the whole log, which the old quorums alone may have chosen. So every
+ * change of the voters or of the write quorum has that last step, and is done only with it.
  */
 final class Reconfiguration {
 
@@ -37,6 +39,9 @@ final class Reconfiguration {
 
     /** The answer that waits until that step is chosen. */
     private Optional<Effect.Reconfigured> answer = Optional.empty();
+
+    /** Whether the answer is for a change of the write quorum, and so waits until that is done. */
+    private boolean changesWriteQuorum;
 
     Reconfiguration(Roles roles, Peers peers, Commander commander) {
         this.roles = roles;
@@ -63,7 +68,12 @@ final class Reconfiguration {
         Optional<Refusal> unfit = target.whyNotFrom(learner.members());
         if (unfit.isPresent()) return unfit;
         Members begun = learner.members().towards(target);
-        boolean keepsQuorum = couldElect(firstStep(begun)) && couldElect(begun.settled());
+        // The first step may keep the voters that are gone, on the way to removing them.
+        boolean isNoWorse = couldElect(firstStep(begun)) || !couldElect(learner.members());
+        boolean keepsQuorum =
+                isNoWorse
+                        && couldElect(begun.settled())
+                        && (!hasOtherWriteQuorum(begun) || couldWrite(begun));
         return keepsQuorum ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
@@ -74,9 +84,26 @@ final class Reconfiguration {
         return Quorums.of(members).isQuorum(Purpose.ELECT, up);
     }
 
+    /** A member that lags takes few values, so writes that need it would stop. */
+    private boolean couldWrite(Members members) {
+        return Quorums.of(members).isQuorum(Purpose.COMMIT, peers.selfAnd(peer -> !peer.lags()));
+    }
+
+    private boolean hasOtherWriteQuorum(Members members) {
+        return members.writeQuorum() != learner.members().writeQuorum();
+    }
+
+    /** The leadership has ended, and its callers have heard that the outcome is unknown. */
+    void end() {
+        asked = Optional.empty();
+        answer = Optional.empty();
+    }
+
     /** Answers the caller whose step is chosen. */
     void answerIfChosen() {
-        if (commander.stopSign().isPresent()) return;
+        if (answer.isEmpty() || commander.stopSign().isPresent()) return;
+        if (changesWriteQuorum && (learner.configuration().isSwitched() || !isLastStepKept()))
+            return;
         answer.ifPresent(seat::emit);
         answer = Optional.empty();
     }
@@ -87,7 +114,9 @@ final class Reconfiguration {
         Optional<Members> next = nextStep(learner.members());
         if (next.isEmpty() || !isLastStepKept()) return;
         commander.place(next.get().entry(commander.round, commander.placed() + 1));
-        answer = asked.map(it -> new Effect.Reconfigured(it.request(), commander.placed()));
+        if (asked.isEmpty()) return;
+        answer = Optional.of(new Effect.Reconfigured(asked.get().request(), commander.placed()));
+        changesWriteQuorum = hasOtherWriteQuorum(next.get());
         asked = Optional.empty();
     }
 
@@ -113,17 +142,19 @@ final class Reconfiguration {
         return ready.containsAll(members.nextVoters());
     }
 
-    private static Members firstStep(Members begun) {
+    private Members firstStep(Members begun) {
         return begun.voters().containsAll(begun.nextVoters()) ? switched(begun) : begun;
     }
 
-    private static Members switched(Members changing) {
-        if (changing.nextVoters().containsAll(changing.voters())) return changing.settled();
-        List<Member> members = changing.members().stream().map(Reconfiguration::switched).toList();
+    private Members switched(Members changing) {
+        if (changing.nextVoters().equals(changing.voters()) && !hasOtherWriteQuorum(changing))
+            return changing.settled();
+        List<Member> members =
+                changing.members().stream().map(Reconfiguration::afterSwitch).toList();
         return new Members(changing.phase(), members, changing.removed(), changing.writeQuorum());
     }
 
-    private static Member switched(Member it) {
+    private static Member afterSwitch(Member it) {
         Member.Standing now =
                 it.next() == Member.Standing.GONE ? Member.Standing.LEARNER : it.next();
         return new Member(it.id(), it.address(), it.incarnation(), now, it.next());

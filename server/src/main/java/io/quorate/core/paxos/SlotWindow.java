@@ -43,6 +43,20 @@ final class SlotWindow {
         return new OpenSlots(slots.size(), Math.max(0, last() - slot) - slots.size());
     }
 
+    /**
+     * Where a log ends that continues with these values up to their first gap. Values of a lower
+     * origin than one before them do not count, because they would be applied as fillers.
+     */
+    LogId lastAfter(LogId before) {
+        LogId last = before;
+        long slot = before.index();
+        for (Held held : slots.tailMap(slot, false).values()) {
+            if (held.value().index() != ++slot) break;
+            if (held.value().term() >= last.term()) last = held.value().id();
+        }
+        return last;
+    }
+
     void put(Held held) {
         Held replaced = slots.put(held.value().index(), held);
         bytes += held.value().bytes() - (replaced == null ? 0 : replaced.value().bytes());

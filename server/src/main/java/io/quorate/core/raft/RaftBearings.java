@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.OpenSlots;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -49,9 +50,11 @@ record RaftBearings(RaftState state) implements Bearings {
                 state.leader(),
                 state.commitIndex(),
                 state.log.lastIndex(),
+                state.log.last().term(),
                 state.isLeader() ? replication.matchIndexes() : Collections.emptySortedMap(),
                 state.members(),
-                state.memberships.index());
+                state.memberships.index(),
+                OpenSlots.NONE);
     }
 
     @Override

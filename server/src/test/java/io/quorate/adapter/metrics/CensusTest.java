@@ -70,6 +70,7 @@ final class CensusTest {
                         leader,
                         9_000,
                         9_000,
+                        9_000,
                         new TreeMap<>(Map.of(N2, 9_000 - lag)),
                         Members.NONE,
                         0,

@@ -53,24 +53,47 @@ class CommanderTest {
         assertEquals(0, n1.learned());
     }
 
+    /** Gets the opening chosen, and proposes slot 2 in a message of its own. */
+    private Entry proposeFirstCommand() {
+        bothSay(accepted(round, 1, 1));
+        n1.sent.clear();
+        n1.offer(1);
+        n1.pass(2);
+        return n1.proposed().getFirst();
+    }
+
     @Test
-    void eachSlotMayHaveAnotherQuorum() {
+    void commandsWaitUntilTheOpeningIsChosen() {
         n1.offer(2);
         n1.pass(2);
-        bothSay(accepted(round, 2, 3));
-        n1.hears(4, accepted(round, 1, 1));
-        assertEquals(0, n1.learned());
-        n1.hears(5, accepted(round, 1, 1));
-        assertEquals(3, n1.learned());
+        assertEquals(List.of(Entry.noOp(round, 1)), n1.proposed());
+
+        bothSay(accepted(round, 1, 1));
+        assertEquals(3, n1.proposed().size());
+    }
+
+    @Test
+    void eachSlotMayHaveAnotherQuorum() {
+        proposeFirstCommand();
+        n1.offer(2);
+        n1.pass(2);
+        bothSay(accepted(round, 3, 4));
+        n1.hears(4, accepted(round, 2, 2));
+        assertEquals(1, n1.learned());
+
+        n1.hears(5, accepted(round, 2, 2));
+        assertEquals(4, n1.learned());
     }
 
     @Test
     void onlyTheOvertakenValueIsSentAgain() {
+        Entry first = proposeFirstCommand();
         n1.offer(2);
         n1.pass(2);
+
         assertEquals(
-                List.of(new Accept(round, List.of(Entry.noOp(round, 1)), 0, 1, 0, 0)),
-                n1.hears(2, accepted(round, 2, 3)));
+                List.of(new Accept(round, List.of(first), 1, 1, 0, 0)),
+                n1.hears(2, accepted(round, 3, 4)));
     }
 
     @Test
@@ -142,26 +165,31 @@ class CommanderTest {
     }
 
     @Test
-    void afterATimeoutOnlyOneMessageIsSentAgain() {
+    void afterATimeoutAndAnAnswerOnlyOneMessageIsSentAgain() {
+        Entry first = proposeFirstCommand();
         n1.offer(2);
         n1.pass(2);
         n1.sent.clear();
         n1.pass(210);
-        assertEquals(List.of(Entry.noOp(round, 1)), n1.proposed());
+        assertEquals(List.of(), n1.proposed());
+
+        n1.hears(2, echo(0));
+        assertEquals(List.of(first), n1.proposed());
     }
 
     @Test
     void aValueThatIsLostTwiceIsSentAgainThoughLaterOnesKeepArriving() {
-        Entry opening = Entry.noOp(round, 1);
-        for (int slot = 2; slot <= 6; slot++) {
+        Entry first = proposeFirstCommand();
+        for (int slot = 3; slot <= 7; slot++) {
             n1.offer(1);
             n1.pass(50);
-            bothSay(accepted(round, 2, slot));
+            bothSay(accepted(round, 3, slot));
         }
+
         assertEquals(
                 3,
                 n1.told(2, Accept.class).stream()
-                        .filter(it -> it.values().contains(opening))
+                        .filter(it -> it.values().contains(first))
                         .count());
     }
 }

@@ -239,6 +239,11 @@ final class Legislator {
         }
     }
 
+    /** The process stands still. */
+    void pause(int millis) {
+        nowNanos += millis * MILLISECOND;
+    }
+
     private void turn() {
         List<Input> inputs = List.copyOf(inbox);
         inbox.clear();

@@ -3,17 +3,26 @@ package io.quorate.core.paxos;
 import static io.quorate.core.paxos.Legislator.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Hole;
+import io.quorate.core.engine.Input;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.paxos.PaxosMessage.Prepare;
+import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Five voters write to two, and n5 is gone. So an election needs all of the others. */
@@ -48,5 +57,66 @@ class SmallWriteQuorumTest {
         n4.hears(5, new Prepare(round + 1, 1, round));
         house.until(() -> n4.status().leader().isPresent());
         assertTrue(house.writes(house.leader().orElseThrow()));
+    }
+
+    private void loseTwo() {
+        house.cutOff(4, 5);
+        house.pass(400);
+    }
+
+    @Test
+    void aLeaderThatNobodyCanReplaceGoesOnAfterAPause() {
+        loseTwo();
+        leader.pause(400);
+        house.pass(1);
+        assertFalse(leader.leads());
+
+        house.until(leader::leads);
+        assertTrue(house.writes(leader));
+    }
+
+    @Test
+    void itGoesOnWhenItsFollowersAreBackAndReadsWaitForItsOpenWrites() {
+        loseTwo();
+        house.cutOff(1, 4, 5);
+        leader.offer(1);
+        house.pass(2_000);
+        assertFalse(leader.leads());
+        long open = leader.status().lastIndex();
+
+        house.cutOff(4, 5);
+        house.until(leader::leads);
+        leader.takes(new Input.Read(1));
+        house.until(() -> !leader.did(Effect.ServeRead.class).isEmpty());
+        assertEquals(List.of(new Effect.ServeRead(1, open)), leader.did(Effect.ServeRead.class));
+    }
+
+    @Test
+    void itDoesNotGoOnWithAnAcceptorThatHasPromisedALaterBallot() {
+        house.cutOff(1, 2, 3, 4, 5);
+        house.until(() -> !leader.leads());
+        house.at(2).hears(5, new Prepare(round + 1, 1, round));
+
+        house.cutOff(3, 4, 5);
+        for (int millis = 0; millis < 3_000; millis++) {
+            house.pass(1);
+            assertFalse(leader.leads());
+        }
+    }
+
+    @Test
+    void votersThatAreGoneCanBeRemovedWhileAnotherIsBeingAdded() {
+        house.members.put(
+                n(6), new Legislator(EngineKind.PAXOS, RaftConfig.defaults(), n(6), Members.NONE));
+        house.cutOff(5, 6);
+        leader.asks(new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(6), ""))));
+        house.cutOff(4, 5, 6);
+        house.pass(400);
+        house.cutOff(4, 5);
+        house.pass(100);
+
+        leader.asks(new MembershipChange.Remove(new TreeSet<>(List.of(n(4), n(5)))));
+        house.until(() -> !leader.status().members().isChanging());
+        assertEquals(Set.of(n(1), n(2), n(3), n(6)), leader.status().members().voters());
     }
 }
