@@ -157,6 +157,7 @@ final class HostedGroup implements Hosted {
      * Hands the leadership over if this node has it. If that fails, the others hold an election.
      */
     CompletableFuture<Void> handOver() {
+        node.loop().post(id, new Arrival.Drain());
         var over = new CompletableFuture<Void>();
         var answer =
                 new ChangeAnswer() {

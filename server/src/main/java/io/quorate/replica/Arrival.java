@@ -188,7 +188,10 @@ public sealed interface Arrival {
     /** Something happened to a watch. */
     record OfWatch(WatchSignal signal) implements Arrival {}
 
-    /** The node will stop. A ring takes no more writes from other members. */
+    /**
+     * The node will stop. A ring takes no more writes from other members, and a group is no longer
+     * given to this node.
+     */
     record Drain() implements Arrival {}
 
     /** The node is stopping. The replica answers all waiting requests and refuses new ones. */

@@ -100,6 +100,9 @@ public sealed interface Failure {
     /** The hand-over did not complete in time, so the current leader continues to lead. */
     record NotHandedOver() implements OfChange {}
 
+    /** The member that was to lead is not fit for it, so the current leader continues to lead. */
+    record UnfitLeader(NodeId member, ReplicaHealth health) implements OfChange {}
+
     /** Translates an engine's refusal into a failure for clients. */
     static Failure of(Refusal refusal) {
         return switch (refusal) {

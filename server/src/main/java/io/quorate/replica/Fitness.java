@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import java.util.Optional;
+
 /**
  * Decides whether this node should stop leading. It should if its journal has no room, if its store
  * takes no batches or is damaged, or if its entries are not committed although a majority answers,
@@ -39,6 +41,8 @@ final class Fitness {
     private boolean hasRoom = true;
     private boolean isStalled;
     private boolean isUnsound;
+    private boolean isDiskStalled;
+    private boolean isStopping;
     private long withoutRoomSinceNanos;
     private long stalledSinceNanos;
     private long commitIndex;
@@ -55,6 +59,28 @@ final class Fitness {
     void room(long nowNanos, boolean isThere) {
         if (hasRoom && !isThere) withoutRoomSinceNanos = nowNanos;
         hasRoom = isThere;
+    }
+
+    void disk(Arrival.DiskStall stall) {
+        isDiskStalled = stall.isStalled();
+    }
+
+    void stopping() {
+        isStopping = true;
+    }
+
+    /** Why this node should not be given the leadership; empty if it may. */
+    Optional<ReplicaHealth> trouble(long nowNanos) {
+        if (isStopping) return Optional.of(ReplicaHealth.STOPPING);
+        if (isUnsound) return Optional.of(ReplicaHealth.CORRUPT);
+        if (!hasRoom) return Optional.of(ReplicaHealth.DISK_FULL);
+        if (isDiskStalled) return Optional.of(ReplicaHealth.DISK_STALLED);
+        if (storeTakesNothing(nowNanos)) return Optional.of(ReplicaHealth.STORE_STALLED);
+        return Optional.empty();
+    }
+
+    private boolean storeTakesNothing(long nowNanos) {
+        return isStalled && nowNanos - stalledSinceNanos >= STORE_PATIENCE_NANOS;
     }
 
     /** The state must not be shown, so another node has to lead. */
@@ -97,10 +123,8 @@ final class Fitness {
     /** Whether this node should not lead. */
     private boolean isUnfit(long nowNanos) {
         boolean isWithoutRoom = !hasRoom && nowNanos - withoutRoomSinceNanos >= ROOM_PATIENCE_NANOS;
-        boolean storeTakesNothing =
-                isStalled && nowNanos - stalledSinceNanos >= STORE_PATIENCE_NANOS;
         boolean commitsNothing = nowNanos - committedAtNanos >= COMMIT_PATIENCE_NANOS;
-        return isUnsound || isWithoutRoom || storeTakesNothing || commitsNothing;
+        return isUnsound || isWithoutRoom || storeTakesNothing(nowNanos) || commitsNothing;
     }
 
     /** What the leader of this term should do now. It returns each step only once. */

@@ -28,7 +28,7 @@ final class PendingChanges {
     }
 
     /** The engine's input for a change of the leader. Its caller waits from now on. */
-    Input transfer(Arrival.Transfer transfer) {
+    Input.TransferLeadership transfer(Arrival.Transfer transfer) {
         transfers.put(++lastRequest, transfer.answer());
         return new Input.TransferLeadership(lastRequest, transfer.to());
     }
@@ -36,6 +36,11 @@ final class PendingChanges {
     /** The engine's input for a hand-over that no caller waits for. */
     Input handOver() {
         return new Input.TransferLeadership(++lastRequest, Optional.empty());
+    }
+
+    /** The same, to one voter. */
+    Input handOver(NodeId to) {
+        return new Input.TransferLeadership(++lastRequest, Optional.of(to));
     }
 
     void done(long request, Standing standing, Optional<NodeId> leader) {

@@ -35,6 +35,9 @@ import java.util.Queue;
  */
 public final class Replica implements Resident {
 
+    /** A member with more committed entries than this to apply would be slow to begin leading. */
+    private static final long BEHIND_ENTRIES = 10_000;
+
     private final Engine engine;
     private final Bearings bearings;
     private final KeyValueMachine state;
@@ -53,6 +56,8 @@ public final class Replica implements Resident {
     private final Removal removal;
     private final Snapshotting snapshots;
     private final Fitness fitness = new Fitness();
+    private final HealthReports health;
+    private final Division division;
     private final Digests digests;
     private final Admission admission;
     private final Effects effects;
@@ -116,9 +121,13 @@ public final class Replica implements Resident {
                         serving,
                         snapshots,
                         compaction);
+        this.health =
+                new HealthReports(
+                        self, bearings, (to, report) -> ports.outbox().send(group, to, report));
+        this.division = new Division(self, bearings, state, writes, changes, health, this::step);
         var keeping = new Keeping(state, limits.history().keep());
         var upkeep = new Upkeep(state, writes, admission, raising, keeping, clocking);
-        this.timed = List.of(reads, snapshots, digests, writes, upkeep, removal);
+        this.timed = List.of(reads, snapshots, digests, writes, upkeep, removal, health, division);
         digests.begin();
     }
 
@@ -154,6 +163,16 @@ public final class Replica implements Resident {
     }
 
     @Override
+    public boolean mayLead(NodeId member) {
+        return health.of(member).mayLead();
+    }
+
+    /** Whether the group is divided, as this node or another member has found. On the loop. */
+    public boolean isDivided() {
+        return digests.isDivided() || health.isDivisionReported();
+    }
+
+    @Override
     public int requestsInFlight() {
         return writes.size() + reads.size() + changes.size();
     }
@@ -180,6 +199,8 @@ public final class Replica implements Resident {
         step(new Input.TurnEnds());
         connect();
         apply();
+        if (digests.isDivided()) snapshots.stopWithheld();
+        updateHealth();
         solitude.turnEnds();
         long applied = state.applied().index();
         boolean readsGoFirst = fitness.isStalled() && solitude.hasAllThatWasShown(applied);
@@ -212,7 +233,7 @@ public final class Replica implements Resident {
                 else reads.take(nowNanos, read);
             }
             case Arrival.Change change -> change(change);
-            case Arrival.Transfer transfer -> step(changes.transfer(transfer));
+            case Arrival.Transfer transfer -> transfer(transfer);
             case Arrival.Tick _ -> tick();
             case Arrival.FromPeer peer -> {
                 switch (peer.message()) {
@@ -220,6 +241,8 @@ public final class Replica implements Resident {
                     case SnapshotMessage message ->
                             snapshots.receive(nowNanos, peer.from(), message);
                     case DigestMessage message -> digests.receive(peer.from(), message);
+                    case ReplicaHealth.Report(ReplicaHealth its) ->
+                            health.receive(nowNanos, peer.from(), its);
                     case PeerMessage message -> step(new Input.Received(peer.from(), message));
                 }
             }
@@ -227,10 +250,16 @@ public final class Replica implements Resident {
             case Arrival.Scrubbed of -> digests.read(nowNanos, of.scan(), of.progress());
             case Arrival.AskDigests ask ->
                     digests.ask(status -> ask.answer().compared(status, serving.standing()));
-            case Arrival.Met met -> step(new Input.Met(met.node(), met.incarnation()));
+            case Arrival.Met met -> {
+                health.connected(met);
+                step(new Input.Met(met.node(), met.incarnation()));
+            }
             case Arrival.HistoryRead(PageRead read) -> removal.take(read);
             case Arrival.OfWatch of -> ports.watches().take(of.signal());
-            case Arrival.PeerClosed closed -> step(new Input.ConnectionClosed(closed.peer()));
+            case Arrival.PeerClosed closed -> {
+                health.disconnected(closed.peer());
+                step(new Input.ConnectionClosed(closed.peer()));
+            }
             case Arrival.Liveness _ -> {} // Engines have their own timeouts.
             case Arrival.Persisted persisted -> {
                 effects.durable(persisted.ticket());
@@ -244,12 +273,12 @@ public final class Replica implements Resident {
                 if (room.hasRoom()) digests.resumeScrubs();
                 else digests.pauseScrubs();
             }
-            case Arrival.DiskStall _ -> {}
+            case Arrival.DiskStall stall -> fitness.disk(stall);
+            case Arrival.Drain _ -> fitness.stopping();
             case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
             case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
             case Arrival.RingCall call -> call.refuse(new Failure.NoState());
             case Arrival.AroundRing _ -> {}
-            case Arrival.Drain _ -> {}
             case Arrival.Stop _ -> stop();
         }
     }
@@ -263,7 +292,33 @@ public final class Replica implements Resident {
         }
     }
 
+    private void transfer(Arrival.Transfer transfer) {
+        updateHealth();
+        Optional<NodeId> unfit =
+                transfer.to()
+                        .filter(to -> !mayLead(to) && !bearings.leader().equals(transfer.to()));
+        if (bearings.leads() && unfit.isPresent()) {
+            transfer.answer().failed(new Failure.UnfitLeader(unfit.get(), health.of(unfit.get())));
+        } else if (division.isChoice(transfer)) {
+            division.choose(transfer);
+        } else {
+            step(changes.transfer(transfer));
+        }
+    }
+
+    private void updateHealth() {
+        health.update(nowNanos, fitness.trouble(nowNanos).orElseGet(this::healthOfState))
+                .ifPresent(this::step);
+    }
+
+    private ReplicaHealth healthOfState() {
+        long unapplied = bearings.commitIndex() - state.applied().index();
+        if (snapshots.isReceiving() || unapplied > BEHIND_ENTRIES) return ReplicaHealth.BEHIND;
+        return digests.isDivided() ? ReplicaHealth.DIVIDED : ReplicaHealth.FIT;
+    }
+
     private void tick() {
+        updateHealth();
         step(new Input.Tick());
         if (bearings.leads()) handOverIfUnfit();
         for (Timed part : timed) part.tick(nowNanos);
@@ -272,6 +327,7 @@ public final class Replica implements Resident {
     /** Hands over the leadership if this node cannot do its work. Nobody waits for the result. */
     private void handOverIfUnfit() {
         fitness.leads(nowNanos, bearings.commitIndex(), bearings.lastIndex());
+        if (!health.hasFitPeer()) return;
         switch (fitness.next(nowNanos, bearings.round())) {
             case LEAD_ON -> {}
             case HAND_OVER -> step(changes.handOver());
@@ -366,6 +422,11 @@ public final class Replica implements Resident {
             return digests.isSound()
                     ? OptionalLong.of(state.applied().index())
                     : OptionalLong.empty();
+        }
+
+        @Override
+        public boolean isWithheldFrom(NodeId member) {
+            return division.withholdsStateFrom(member);
         }
 
         @Override

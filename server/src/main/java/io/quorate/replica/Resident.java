@@ -1,5 +1,7 @@
 package io.quorate.replica;
 
+import io.quorate.core.NodeId;
+
 import java.util.Queue;
 
 /** What a node's loop drives: its part in one group. One loop owns it, and it never blocks. */
@@ -23,6 +25,11 @@ public interface Resident {
     /** Whether this node leads the group. */
     default boolean leads() {
         return false;
+    }
+
+    /** Whether a member may be made the group's leader, as far as this node knows. */
+    default boolean mayLead(NodeId member) {
+        return true;
     }
 
     /** The number of client requests that wait or are in flight. */

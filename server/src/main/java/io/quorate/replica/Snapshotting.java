@@ -52,6 +52,9 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
         /** Where a snapshot of this state would end; empty if no member may get one. */
         OptionalLong givenUpTo();
 
+        /** Whether a member must wait for this state, because its copy could end a division. */
+        boolean isWithheldFrom(NodeId member);
+
         /** The last index that the journal has dropped. */
         long releasedIndex();
     }
@@ -62,6 +65,10 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     /** How often a group looks whether it is its turn to send. */
     private static final long WAIT_NANOS = 100_000_000;
 
+    private static final String DIVIDED =
+            "the members' data differs, and the operator has not chosen this node's: see 'End a"
+                    + " division' in docs/digest.md";
+
     private final GroupId group;
     private final ReplicaPorts ports;
     private final Engine engine;
@@ -71,8 +78,11 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     private final CatchingUp catchingUp;
     private final PeerShares transfers;
 
-    /** The members that need a snapshot, and still get those of other groups. */
+    /** The members that need a snapshot, and still get those of other groups or must get none. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
+
+    /** Those of them that must get none. Each is reported once. */
+    private final SortedSet<NodeId> withheld = new TreeSet<>();
 
     private long nowNanos;
     private long tickedNanos;
@@ -101,8 +111,19 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     void begin(long now, NodeId to) {
         waiting.remove(to);
         if (owner.givenUpTo().isEmpty()) sending.deny(to);
+        else if (owner.isWithheldFrom(to)) withhold(to);
         else if (takesTurn(to)) sending.begin(now, to);
         else waiting.add(to);
+    }
+
+    private void withhold(NodeId to) {
+        waiting.add(to);
+        if (withheld.add(to)) event(new SnapshotEvent.NotSent(to, DIVIDED));
+    }
+
+    /** Ends the transfers that must not go on, because the states are now known to be divided. */
+    void stopWithheld() {
+        sending.stop(owner::isWithheldFrom, DIVIDED);
     }
 
     private boolean takesTurn(NodeId to) {
@@ -212,6 +233,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     @Override
     public void ended(NodeId to, Optional<LogId> base) {
         transfers.to(to).hold(0);
+        withheld.remove(to);
         base.ifPresent(held -> catchingUp.begin(nowNanos, to, held.index()));
         owner.snapshotEnded(to, base);
     }

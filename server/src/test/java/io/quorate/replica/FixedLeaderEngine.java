@@ -99,6 +99,7 @@ final class FixedLeaderEngine implements Engine {
                     Input.Met _,
                     Input.ConnectionClosed _,
                     Input.Founded _,
+                    Input.Unfit _,
                     Input.Resign _ -> {}
         }
         return effects;

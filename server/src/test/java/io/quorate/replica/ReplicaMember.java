@@ -354,6 +354,10 @@ final class ReplicaMember implements Durability, Observer {
         }
     }
 
+    boolean isDivided() {
+        return replica.isDivided();
+    }
+
     int clusterVersion() {
         return state.clusterVersion();
     }

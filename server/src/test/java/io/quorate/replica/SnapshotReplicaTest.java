@@ -45,7 +45,7 @@ class SnapshotReplicaTest {
         return new RaftEngine(config, self, recovered, random);
     }
 
-    private static SnapshotLimits snapshots(long bytesPerSecond) {
+    static SnapshotLimits snapshots(long bytesPerSecond) {
         return new SnapshotLimits(
                 1_000,
                 4,

@@ -94,6 +94,7 @@ final class Ending {
     private void endAlive() {
         List<SimulatedHost> core = core();
         heal(core);
+        new DivisionOperator(groups, cluster).start();
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
         settling(groups.first()).demandProgress("a healed majority");
         if (cluster.caution().areMembersFixed()) {

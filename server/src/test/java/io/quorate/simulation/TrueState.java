@@ -141,7 +141,7 @@ final class TrueState {
                     commands.cameTo(command, leases.look(look.lease(), time));
             case Command.RevokeLease revoke ->
                     commands.cameTo(command, revoke(effect, revoke.lease()));
-            case Command.CompareDigests _, Command.RaiseVersion _ -> {}
+            case Command.CompareDigests _, Command.KeepState _, Command.RaiseVersion _ -> {}
             case Command.ChangeRing change -> keyspaces.directory().changed(change);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);

@@ -1,6 +1,7 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
@@ -183,4 +184,10 @@ public sealed interface Command {
      * describe the states after this entry.
      */
     record CompareDigests(DigestReports reports) implements Command {}
+
+    /**
+     * Records whose state the operator keeps. It holds until the division ends, and changes nothing
+     * if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
+     */
+    record KeepState(NodeId member) implements Command {}
 }

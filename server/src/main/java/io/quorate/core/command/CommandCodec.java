@@ -2,6 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.GroupId;
@@ -47,6 +48,7 @@ public final class CommandCodec {
     private static final int CREATE_HOME = 32;
     private static final int CHANGE_RING = 33;
     private static final int SET_ZONES = 34;
+    private static final int KEEP_STATE = 40;
 
     private static final int NO_FLAGS = 0;
 
@@ -91,6 +93,8 @@ public final class CommandCodec {
             case Command.CompactOlder older -> head(to, COMPACT, BY_AGE).varint(older.keepNanos());
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS, NO_FLAGS));
+            case Command.KeepState(NodeId member) ->
+                    head(to, KEEP_STATE, NO_FLAGS).sized(Bytes.utf8(member.name()));
             case Command.CreateKeyspace create ->
                     write(head(to, CREATE_KEYSPACE, NO_FLAGS), create);
             case Command.CreateHome create -> {
@@ -157,6 +161,7 @@ public final class CommandCodec {
             case Command.Delete _,
                     Command.Txn _,
                     Command.CompareDigests _,
+                    Command.KeepState _,
                     Command.CreateKeyspace _,
                     Command.CreateHome _,
                     Command.ChangeRing _,
@@ -220,6 +225,7 @@ public final class CommandCodec {
                             ? new Command.CompactOlder(reader.varint())
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
+            case KEEP_STATE -> new Command.KeepState(DigestReports.node(reader));
             case CREATE_KEYSPACE -> creation(reader);
             case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
             case CHANGE_RING ->
@@ -291,7 +297,11 @@ public final class CommandCodec {
         int flags = command.at(FLAGS_AT) & ~BY_RULES_OF_VERSION_2;
         if (kind < CLOCK) return OperationCodec.isTimed(flags);
         boolean isToARevision = kind == COMPACT && flags == NO_FLAGS;
-        boolean isOfNobody = kind == COMPARE_DIGESTS || kind == RAISE_VERSION || kind == END_DUE;
+        boolean isOfNobody =
+                kind == COMPARE_DIGESTS
+                        || kind == RAISE_VERSION
+                        || kind == END_DUE
+                        || kind == KEEP_STATE;
         return kind > CLOCK && !isToARevision && !isOfNobody;
     }
 

@@ -76,13 +76,18 @@ public record DigestReports(long index, List<DigestReport> all) {
         int count = from.intVarint();
         List<DigestReport> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            var name = new String(from.sized().toArray(), StandardCharsets.UTF_8);
-            if (!NodeId.isValid(name)) throw from.broken("names the node '" + name + "'");
+            NodeId node = node(from);
             int flags = from.unsignedByte();
             Weight weight = (flags & LEARNER) == 0 ? Weight.VOTER : Weight.LEARNER;
-            all.add(new DigestReport(new NodeId(name), weight, said(from, flags & ~LEARNER)));
+            all.add(new DigestReport(node, weight, said(from, flags & ~LEARNER)));
         }
         return new DigestReports(index, all);
+    }
+
+    static NodeId node(RowReader from) {
+        var name = new String(from.sized().toArray(), StandardCharsets.UTF_8);
+        if (!NodeId.isValid(name)) throw from.broken("names the node '" + name + "'");
+        return new NodeId(name);
     }
 
     private static Said said(RowReader from, int code) {

@@ -154,6 +154,7 @@ public final class Limits {
             case Command.Clock _, Command.EndDue _ -> Optional.of("clients cannot set the time");
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
+            case Command.KeepState _ -> Optional.of("clients cannot choose a state");
             case Command.CompareDigests _ -> Optional.of("clients cannot report digests");
             case Command.RaiseVersion _ ->
                     Optional.of("clients cannot raise the cluster's version");

@@ -4,6 +4,7 @@ import io.quorate.core.NodeId;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** An input to an engine. */
 public sealed interface Input {
@@ -100,6 +101,13 @@ public sealed interface Input {
      * first. The engine ignores this if the other voters cannot form a quorum without it.
      */
     record Resign() implements Input {}
+
+    /**
+     * These nodes should not lead, until the next such input. A leader does not choose one of them
+     * to take over. If this node is among them, it does not campaign, even when asked to. It still
+     * votes.
+     */
+    record Unfit(SortedSet<NodeId> nodes) implements Input {}
 
     /**
      * The group has just been founded, so there is no leader to wait for. The node campaigns soon,

@@ -90,12 +90,13 @@ final class HandOver {
                 .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Peer::isHeard));
     }
 
-    /** The lasting voter that is up and has learned most. */
+    /** The lasting voter that is up and fit, and has learned most. */
     Optional<Peer> bestHeir(Leadership leadership) {
         Members members = roles.learner().members();
         return leadership.peers.all().stream()
                 .filter(peer -> members.voters().contains(peer.id) && peer.isHeard())
                 .filter(peer -> members.nextVoters().contains(peer.id))
+                .filter(peer -> !seat.unfit.contains(peer.id))
                 .min(
                         Comparator.comparingLong(Peer::learned)
                                 .reversed()

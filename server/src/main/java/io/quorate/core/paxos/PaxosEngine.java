@@ -105,6 +105,7 @@ public final class PaxosEngine implements Engine {
             case Input.Read(long ticket) -> requests.read(ticket);
             case Input.Reconfigure it -> requests.reconfigure(it.request(), it.target());
             case Input.TransferLeadership it -> requests.transfer(it.request(), it.to());
+            case Input.Unfit(var nodes) -> seat.unfit = nodes;
             case Input.Resign() -> proposer.resign();
             case Input.Founded() -> proposer.beginSoon("the group is new");
             case Input.Persisted(long ticket) -> persisted(ticket);

@@ -131,6 +131,7 @@ final class Proposer {
     }
 
     private boolean mayLead() {
+        if (seat.unfit.contains(seat.self)) return false;
         return roles.learner().configuration().letsLead(seat.self)
                 && !isRemoved
                 && !roles.mending().isUnderWay()

@@ -8,6 +8,8 @@ import io.quorate.core.engine.LogMemory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** What all roles of one node share: its name, its settings, its clock, and the way out. */
 final class Seat {
@@ -16,6 +18,10 @@ final class Seat {
     final PaxosConfig config;
     final PaxosConfig.Bounds bounds;
     final LogMemory memory;
+
+    /** The nodes that should not lead, as the driver says. */
+    SortedSet<NodeId> unfit = new TreeSet<>();
+
     private List<Effect> effects = new ArrayList<>();
     private long nowNanos;
     private long lastFetch;

@@ -147,6 +147,7 @@ final class Election {
     }
 
     private boolean mayCampaign() {
+        if (state.unfit.contains(state.self)) return false;
         return state.isCandidate()
                 && !isRemoved
                 && !state.outbox.isDiskStalled(

@@ -138,6 +138,7 @@ public final class RaftEngine implements Engine {
             case Input.Reconfigure(long request, Target target) -> reconfigure(request, target);
             case Input.TransferLeadership(long request, Optional<NodeId> to) ->
                     transfer.begin(request, to);
+            case Input.Unfit(var nodes) -> state.unfit = nodes;
             case Input.Resign() -> resign();
             case Input.Founded() -> election.campaignSoon("the group is new");
             case Input.TurnEnds() -> turnEnds();

@@ -16,6 +16,8 @@ import io.quorate.core.engine.Recovered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash. The role and
@@ -33,6 +35,9 @@ final class RaftState {
     final Word word;
     final CommitRecord commitRecord;
     final Outbox outbox = new Outbox();
+
+    /** The servers that should not lead, as the driver says. */
+    SortedSet<NodeId> unfit = new TreeSet<>();
 
     private long nowNanos;
     private long currentTerm;

@@ -93,7 +93,7 @@ final class Transfer {
                 new UnfitChange(isLearner ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER, to));
     }
 
-    /** The voter that is up, remains a voter, and has the most of the log. */
+    /** The voter that is up and fit, remains a voter, and has the most of the log. */
     private Optional<NodeId> mostUpToDate() {
         Optional<Progress> best = Optional.empty();
         for (Progress follower : replication.followers()) {
@@ -101,7 +101,7 @@ final class Transfer {
                     state.members().nextVoters().contains(follower.peer)
                             && state.membership().isVoter(follower.peer)
                             && replication.isHeardFrom(follower);
-            if (!canLead) continue;
+            if (!canLead || state.unfit.contains(follower.peer)) continue;
             if (best.isEmpty() || isBetter(follower, best.get())) best = Optional.of(follower);
         }
         return best.map(follower -> follower.peer);

@@ -2,6 +2,7 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -171,6 +172,11 @@ public final class KeyValueMachine {
         return comparison.verdict();
     }
 
+    /** The member whose state the operator keeps in the current division, if there is one. */
+    public Optional<NodeId> keptState() {
+        return comparison.kept();
+    }
+
     /** Whether the last applied entry compared digests. */
     public boolean isJustCompared() {
         return comparison.at() == applied.index();
@@ -319,6 +325,7 @@ public final class KeyValueMachine {
             case Command.CompactOlder older ->
                     history.compact(older, time.now(), pending.revision());
             case Command.RaiseVersion raise -> version.raise(raise);
+            case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);

@@ -1,6 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.DigestReports;
@@ -9,6 +10,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+
+import java.util.Optional;
 
 /**
  * The members' last reports on their states, and the verdict on them. They are rows of META, which
@@ -25,6 +28,9 @@ final class LastComparison implements StateTable {
     /** The row with the index of the last such entry after which the states were divided. */
     private static final Bytes DIVIDED_AT_KEY = Bytes.utf8("dd");
 
+    /** The row with the last {@link Command.KeepState} of the current division. */
+    private static final Bytes KEPT_KEY = Bytes.utf8("dk");
+
     private record Compared(long at, DigestReports reports, DigestVerdict verdict) {
         static final Compared NOTHING = of(0, DigestReports.NONE, false);
 
@@ -39,6 +45,8 @@ final class LastComparison implements StateTable {
 
     private Compared committed;
     private Compared pending;
+    private Optional<NodeId> committedKept;
+    private Optional<NodeId> pendingKept;
 
     /** That of a store. */
     LastComparison(Store store) {
@@ -49,6 +57,9 @@ final class LastComparison implements StateTable {
                         .map(Command.CompareDigests::reports)
                         .orElse(DigestReports.NONE);
         committed = Compared.of(at, reports, at > 0 && index(store, DIVIDED_AT_KEY) == at);
+        committedKept =
+                store.get(Family.META, KEPT_KEY)
+                        .map(found -> ((Command.KeepState) CommandCodec.decode(found)).member());
         begin();
     }
 
@@ -60,6 +71,7 @@ final class LastComparison implements StateTable {
     @Override
     public void begin() {
         pending = committed;
+        pendingKept = committedKept;
     }
 
     /** The reports after the last batch. */
@@ -83,12 +95,33 @@ final class LastComparison implements StateTable {
         batch.put(Family.META, COMPARED_AT_KEY, Rows.index(index));
         batch.put(Family.META, REPORTS_KEY, CommandCodec.encode(compare));
         if (pending.leavesThemDivided()) batch.put(Family.META, DIVIDED_AT_KEY, Rows.index(index));
+        else if (pendingKept.isPresent()) removeKept(batch);
         return new Outcome.Nothing();
+    }
+
+    /** The member whose state the operator keeps in the current division. */
+    Optional<NodeId> kept() {
+        return committedKept;
+    }
+
+    /** Records the operator's choice, unless the division has ended meanwhile. */
+    Outcome keep(Command.KeepState keep, StoreBatch batch) {
+        if (pending.leavesThemDivided()) {
+            pendingKept = Optional.of(keep.member());
+            batch.put(Family.META, KEPT_KEY, CommandCodec.encode(keep));
+        }
+        return new Outcome.Nothing();
+    }
+
+    private void removeKept(StoreBatch batch) {
+        pendingKept = Optional.empty();
+        batch.delete(Family.META, KEPT_KEY);
     }
 
     /** Removes the reports, because their members do not belong to the new group. */
     void forget(StoreBatch batch) {
         pending = Compared.NOTHING;
+        if (pendingKept.isPresent()) removeKept(batch);
         batch.delete(Family.META, COMPARED_AT_KEY);
         batch.delete(Family.META, REPORTS_KEY);
         batch.delete(Family.META, DIVIDED_AT_KEY);
@@ -102,5 +135,6 @@ final class LastComparison implements StateTable {
     @Override
     public void commit() {
         committed = pending;
+        committedKept = pendingKept;
     }
 }

@@ -275,6 +275,12 @@ public final class Residents implements Mailboxes {
                 .allMatch(peer -> peer == null || peer.clusterVersion() >= clusterVersion);
     }
 
+    /** Whether a member may be made the leader of a group, as far as this node knows. */
+    boolean mayLead(GroupId group, NodeId member) {
+        Seat seat = seats.get(group);
+        return seat != null && seat.resident.mayLead(member);
+    }
+
     /** This node, and the peers whose connections to it are open. */
     public SortedSet<NodeId> connected() {
         return Collections.unmodifiableSortedSet(met.navigableKeySet());

@@ -20,7 +20,7 @@ final class Spreading {
     private SortedSet<NodeId> votersBefore = new TreeSet<>();
     private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
-    /** Limited, because a member that is unfit to lead hands each group back. */
+    /** Limited, because an unfit member of an older release hands each group back. */
     private int movesLeft;
 
     Spreading(NodeId self) {
@@ -28,7 +28,7 @@ final class Spreading {
     }
 
     /**
-     * @param voters those that are up
+     * @param voters those that are up and fit
      */
     void look(Collection<Ward> wards, SortedSet<NodeId> voters) {
         var groups = new TreeSet<GroupId>();
@@ -48,7 +48,7 @@ final class Spreading {
 
     private void handOverOne(Collection<Ward> wards, NodeId to) {
         for (Ward ward : wards) {
-            if (ward.group.isFirst() || !ward.isAtHand() || !ward.keepsUp(to)) continue;
+            if (ward.group.isFirst() || !ward.isAtHand() || !ward.mayGoTo(to)) continue;
             movesLeft--;
             ward.handOver(to);
             return;

@@ -126,6 +126,7 @@ public final class Steward {
         leaveIfStranded(nowNanos);
         var voters = new TreeSet<>(first().engine.bearings().members().nextVoters());
         voters.retainAll(residents.connected());
+        voters.removeIf(voter -> !first().mayLead(voter));
         spreading.look(wards.values(), voters);
         wards.values().forEach(Ward::lookEnds);
     }

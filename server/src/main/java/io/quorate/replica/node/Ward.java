@@ -3,6 +3,7 @@ package io.quorate.replica.node;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Following;
 import io.quorate.core.engine.Engine;
@@ -30,7 +31,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     final GroupId group;
     final Engine engine;
     final KeyValueMachine state;
-    private final Mailboxes mailboxes;
+    private final Residents residents;
     private int openRequests;
     private int heirs;
     private int refusedSteps;
@@ -38,11 +39,11 @@ final class Ward implements ChangeAnswer, WriteAnswer {
     private Members followed = Members.NONE;
     private Members following = Members.NONE;
 
-    Ward(GroupId group, Engine engine, KeyValueMachine state, Mailboxes mailboxes) {
+    Ward(GroupId group, Engine engine, KeyValueMachine state, Residents residents) {
         this.group = group;
         this.engine = engine;
         this.state = state;
-        this.mailboxes = mailboxes;
+        this.residents = residents;
     }
 
     /** Whether this node leads the group, and has no request under way. */
@@ -70,10 +71,18 @@ final class Ward implements ChangeAnswer, WriteAnswer {
         }
     }
 
+    /** Whether a member is not known to be unfit to lead. */
+    boolean mayLead(NodeId member) {
+        return residents.mayLead(group, member);
+    }
+
     /**
-     * Whether a voter has all that was committed at the last look, so a hand-over would be short.
+     * Whether a voter is fit, and has all that was committed at the last look, so a hand-over would
+     * be short. A divided group goes to nobody: to name its leader is to choose the state that
+     * stays, which only the operator may do.
      */
-    boolean keepsUp(NodeId voter) {
+    boolean mayGoTo(NodeId voter) {
+        if (state.digestVerdict() instanceof DigestVerdict.Divided || !mayLead(voter)) return false;
         EngineStatus status = engine.status();
         return status.members().voters().contains(voter)
                 && earlierCommit > 0
@@ -87,7 +96,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
                         .filter(
                                 voter ->
                                         !cluster.isRemoved(voter)
-                                                && keepsUp(voter)
+                                                && mayGoTo(voter)
                                                 && connected.contains(voter))
                         .toList();
         // In turn, because the heir may have been removed too without knowing it.
@@ -110,7 +119,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
 
     private void ask(Arrival.Request request) {
         openRequests++;
-        mailboxes.post(group, request);
+        residents.post(group, request);
     }
 
     @Override

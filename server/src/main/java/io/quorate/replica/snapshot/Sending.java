@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Sends snapshots. When a member needs one, it takes a snapshot and offers it until the member
@@ -136,6 +137,13 @@ public final class Sending {
         isTakingUnsound = isTaking;
         release();
         endAll(UNSOUND);
+    }
+
+    /** Sends nothing more to some members. */
+    public void stop(Predicate<NodeId> isMeant, String why) {
+        for (NodeId to : List.copyOf(transfers.keySet())) {
+            if (isMeant.test(to)) end(to, why);
+        }
     }
 
     private void release() {

@@ -34,6 +34,7 @@ class CommandCodecTest {
                     new Command.Delete(
                             new Keys.Range(1, Bytes.utf8("a"), Bytes.EMPTY), Previous.WANTED),
                     new Command.Txn(List.of(), List.of(), List.of()),
+                    new Command.KeepState(new NodeId("n1")),
                     new Command.CompareDigests(DigestReports.NONE),
                     new Command.CompareDigests(
                             new DigestReports(

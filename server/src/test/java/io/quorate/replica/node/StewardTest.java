@@ -7,6 +7,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Route;
@@ -51,6 +54,7 @@ final class StewardTest {
     private final List<String> asked = new ArrayList<>();
     private final List<Long> followed = new ArrayList<>();
     private final Map<NodeId, String> told = new TreeMap<>();
+    private final List<NodeId> unfit = new ArrayList<>();
     private long now;
     private final Residents residents = new Residents(100, () -> now, _ -> {});
     private Steward steward = steward(Directory.EMPTY);
@@ -104,6 +108,11 @@ final class StewardTest {
         @Override
         public boolean leads() {
             return leader.equals(Optional.of(N1));
+        }
+
+        @Override
+        public boolean mayLead(NodeId member) {
+            return !unfit.contains(member);
         }
 
         @Override
@@ -247,6 +256,43 @@ final class StewardTest {
         last.leader = Optional.of(N1);
         run(1);
         assertEquals(List.of("4 to n2", "3 to n3"), asked);
+    }
+
+    @Test
+    void anUnfitMemberIsGivenNoGroupUntilItIsFitAgain() {
+        for (NodeId node : MEMBERS.ids()) residents.postAll(new Arrival.Met(node, 1, 1));
+        unfit.add(N2);
+        create("a");
+        create("b");
+        create("c");
+        run(2);
+        assertEquals(List.of("4 to n3", "3 to n3"), asked);
+        unfit.clear();
+        run(2);
+        assertEquals(List.of("4 to n3", "3 to n3", "2 to n2"), asked);
+    }
+
+    @Test
+    void aDividedGroupStaysWithItsLeaderWhileTheOthersAreSpread() {
+        for (NodeId node : MEMBERS.ids()) residents.postAll(new Arrival.Met(node, 1, 1));
+        create("a");
+        create("b");
+        List<DigestReport> differing = List.of(report(N1, 1), report(N2, 2), report(N3, 3));
+        create("c")
+                .apply(
+                        CommandCodec.encode(
+                                new Command.CompareDigests(new DigestReports(1, differing))));
+        run(2);
+        first.leader = Optional.empty();
+        run(7);
+        assertEquals(List.of("3 to n2", "2 to n3"), asked);
+    }
+
+    private static DigestReport report(NodeId node, long digest) {
+        return new DigestReport(
+                node,
+                DigestReport.Weight.VOTER,
+                new DigestReport.Said.Comes(1, new Digest(0, digest)));
     }
 
     @Test

@@ -163,6 +163,11 @@ public final class Failures {
                             Code.FAILED_PRECONDITION,
                             sentence(unfit.refusal()) + "; not done",
                             notDone(ErrorReason.UNFIT_CHANGE));
+            case Failure.UnfitLeader(var member, var health) ->
+                    status(
+                            Code.UNAVAILABLE,
+                            member + " " + health.predicate() + ", so it cannot lead now",
+                            notDone(ErrorReason.NOT_HANDED_OVER));
             case Failure.NotHandedOver _ ->
                     status(
                             Code.UNAVAILABLE,

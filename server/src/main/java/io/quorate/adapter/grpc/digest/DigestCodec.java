@@ -9,11 +9,16 @@ import io.quorate.core.command.DigestReport.Said;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.peer.v1.DigestSum;
+import io.quorate.peer.v1.Health;
+import io.quorate.replica.ReplicaHealth;
 import io.quorate.replica.digest.DigestMessage;
 
 import java.util.Optional;
 
-/** Translates the members' reports on their states. Another codec translates all other messages. */
+/**
+ * Translates the members' reports on their states and their health. Another codec translates all
+ * other messages.
+ */
 public final class DigestCodec implements PeerCodec {
 
     private final PeerCodec others;
@@ -27,6 +32,12 @@ public final class DigestCodec implements PeerCodec {
 
     @Override
     public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
+        if (message instanceof ReplicaHealth.Report(ReplicaHealth health)) {
+            return io.quorate.peer.v1.PeerMessage.newBuilder()
+                    .setGroup(group.value())
+                    .setHealth(encode(health))
+                    .build();
+        }
         if (!(message instanceof DigestMessage digest)) return others.encode(group, message);
         return io.quorate.peer.v1.PeerMessage.newBuilder()
                 .setGroup(group.value())
@@ -46,6 +57,33 @@ public final class DigestCodec implements PeerCodec {
         };
     }
 
+    private static Health encode(ReplicaHealth health) {
+        return switch (health) {
+            case FIT -> Health.HEALTH_FIT;
+            case DIVIDED -> Health.HEALTH_DIVIDED;
+            case BEHIND -> Health.HEALTH_BEHIND;
+            case STORE_STALLED -> Health.HEALTH_STORE_STALLED;
+            case DISK_STALLED -> Health.HEALTH_DISK_STALLED;
+            case DISK_FULL -> Health.HEALTH_DISK_FULL;
+            case CORRUPT -> Health.HEALTH_CORRUPT;
+            case STOPPING -> Health.HEALTH_STOPPING;
+        };
+    }
+
+    /** A trouble that only a later release knows is still a reason not to lead. */
+    private static ReplicaHealth decode(Health health) {
+        return switch (health) {
+            case HEALTH_FIT -> ReplicaHealth.FIT;
+            case HEALTH_DIVIDED -> ReplicaHealth.DIVIDED;
+            case HEALTH_BEHIND, UNRECOGNIZED -> ReplicaHealth.BEHIND;
+            case HEALTH_STORE_STALLED -> ReplicaHealth.STORE_STALLED;
+            case HEALTH_DISK_STALLED -> ReplicaHealth.DISK_STALLED;
+            case HEALTH_DISK_FULL -> ReplicaHealth.DISK_FULL;
+            case HEALTH_CORRUPT -> ReplicaHealth.CORRUPT;
+            case HEALTH_STOPPING -> ReplicaHealth.STOPPING;
+        };
+    }
+
     private static DigestSum sum(Said.Comes comes) {
         return DigestSum.newBuilder()
                 .setRevision(comes.revision())
@@ -55,6 +93,7 @@ public final class DigestCodec implements PeerCodec {
 
     @Override
     public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
+        if (message.hasHealth()) return new ReplicaHealth.Report(decode(message.getHealth()));
         if (!message.hasDigest()) return others.decode(message);
         if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
         var digest = message.getDigest();

@@ -13,6 +13,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage;
 import io.quorate.peer.v1.DigestSum;
+import io.quorate.replica.ReplicaHealth;
 import io.quorate.replica.digest.DigestMessage;
 
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,14 @@ class DigestCodecTest {
                         new RaftMessage.TimeoutNow(3));
         for (PeerMessage message : messages) {
             assertEquals(message, CODEC.decode(CODEC.encode(GroupId.FIRST, message)));
+        }
+    }
+
+    @Test
+    void everyHealthArrives() throws MalformedMessage {
+        for (ReplicaHealth health : ReplicaHealth.values()) {
+            var report = new ReplicaHealth.Report(health);
+            assertEquals(report, CODEC.decode(CODEC.encode(GroupId.FIRST, report)));
         }
     }
 

@@ -1,0 +1,152 @@
+package io.quorate.replica;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.Input;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Exchanges the members' health within one group, so that only a fit member is made its leader. A
+ * member repeats its report while it is in trouble, and one that says nothing counts as fit. So a
+ * healthy group sends nothing, and a member of an older release may lead as before.
+ */
+final class HealthReports implements Timed {
+
+    private static final long REPEAT_NANOS = 500_000_000;
+
+    /** How long a report holds. A few may be lost in between. */
+    private static final long VALID_NANOS = 4 * REPEAT_NANOS;
+
+    /**
+     * How long an unfit member leaves an election to the others. It may be the only one with the
+     * whole log, and a group with an unfit leader still serves reads.
+     */
+    private static final long ABSTAIN_NANOS = 2_000_000_000L;
+
+    private record Received(ReplicaHealth health, long untilNanos) {}
+
+    private final NodeId self;
+    private final Bearings bearings;
+    private final BiConsumer<NodeId, ReplicaHealth.Report> send;
+    private final SortedMap<NodeId, Received> troubled = new TreeMap<>();
+
+    /** The peers whose release can read a report. */
+    private final SortedSet<NodeId> readers = new TreeSet<>();
+
+    private final SortedSet<NodeId> disconnected = new TreeSet<>();
+    private SortedSet<NodeId> unfit = new TreeSet<>();
+    private ReplicaHealth own = ReplicaHealth.FIT;
+    private OptionalLong abstainsUntilNanos = OptionalLong.empty();
+    private long repeatNanos;
+
+    HealthReports(NodeId self, Bearings bearings, BiConsumer<NodeId, ReplicaHealth.Report> send) {
+        this.self = self;
+        this.bearings = bearings;
+        this.send = send;
+    }
+
+    void connected(Arrival.Met peer) {
+        if (peer.node().equals(self)) return;
+        troubled.remove(peer.node());
+        disconnected.remove(peer.node());
+        readers.remove(peer.node());
+        if (peer.clusterVersion() < ClusterVersion.WITH_REPAIRS) return;
+        readers.add(peer.node());
+        if (own != ReplicaHealth.FIT) report(peer.node());
+    }
+
+    void disconnected(NodeId peer) {
+        readers.remove(peer);
+        if (bearings.members().find(peer).isPresent()) disconnected.add(peer);
+    }
+
+    void receive(long nowNanos, NodeId from, ReplicaHealth health) {
+        if (health == ReplicaHealth.FIT) troubled.remove(from);
+        else troubled.put(from, new Received(health, nowNanos + VALID_NANOS));
+    }
+
+    /** A member's health, as far as this node knows. */
+    ReplicaHealth of(NodeId member) {
+        if (member.equals(self)) return own;
+        Received last = troubled.get(member);
+        return last == null ? ReplicaHealth.FIT : last.health();
+    }
+
+    /** Whether a peer says that the group is divided. A member that lags cannot see it itself. */
+    boolean isDivisionReported() {
+        return troubled.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
+    }
+
+    /** Whether another voter may be fit to lead. */
+    boolean hasFitPeer() {
+        return fitPeers().findAny().isPresent();
+    }
+
+    /** Whether a member is a voter that is fit, and is not known to be down. */
+    boolean isFitPeer(NodeId member) {
+        return !disconnected.contains(member) && fitPeers().anyMatch(member::equals);
+    }
+
+    private Stream<NodeId> fitPeers() {
+        return bearings.members().voters().stream()
+                .filter(voter -> !voter.equals(self) && of(voter).mayLead());
+    }
+
+    /** Takes this member's health. Returns what the engine has to learn, if anything is new. */
+    Optional<Input.Unfit> update(long nowNanos, ReplicaHealth health) {
+        if (health != own) {
+            own = health;
+            reportToAll(nowNanos);
+        }
+        if (own.mayLead() || bearings.leader().isPresent()) {
+            abstainsUntilNanos = OptionalLong.empty();
+        } else if (abstainsUntilNanos.isEmpty()) {
+            abstainsUntilNanos = OptionalLong.of(nowNanos + ABSTAIN_NANOS);
+        }
+        if (own.mayLead() && troubled.isEmpty() && unfit.isEmpty()) return Optional.empty();
+        var now = new TreeSet<>(troubled.keySet());
+        now.removeIf(peer -> of(peer).mayLead());
+        if (abstains(nowNanos)) now.add(self);
+        if (now.equals(unfit)) return Optional.empty();
+        unfit = now;
+        return Optional.of(new Input.Unfit(now));
+    }
+
+    private boolean abstains(long nowNanos) {
+        if (own.mayLead() || fitPeers().allMatch(peer -> disconnected.contains(peer))) return false;
+        return abstainsUntilNanos.isEmpty() || nowNanos - abstainsUntilNanos.getAsLong() < 0;
+    }
+
+    private void reportToAll(long nowNanos) {
+        repeatNanos = Alarm.nextBeat(nowNanos, REPEAT_NANOS);
+        readers.forEach(this::report);
+    }
+
+    private void report(NodeId to) {
+        send.accept(to, new ReplicaHealth.Report(own));
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        troubled.values().removeIf(last -> nowNanos - last.untilNanos() >= 0);
+        if (own != ReplicaHealth.FIT && nowNanos - repeatNanos >= 0) reportToAll(nowNanos);
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (own != ReplicaHealth.FIT) alarm.at(repeatNanos);
+        abstainsUntilNanos.ifPresent(alarm::ifAhead);
+        for (Received last : troubled.values()) alarm.at(last.untilNanos());
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorate.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.replica.digest.DigestLimits;
+import io.quorate.replica.snapshot.SnapshotEvent;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.Optional;
+
+/**
+ * Two members of three differ, and the third needs a snapshot. Whoever sends it wins, so only the
+ * operator may say who does.
+ */
+final class DivisionTest {
+
+    private static final DigestLimits COMPARING = new DigestLimits(200_000_000, 0, 0);
+
+    private ReplicaCluster cluster;
+    private ReplicaMember right;
+    private ReplicaMember wrong;
+    private ReplicaMember behind;
+
+    private void found(EngineKind kind) {
+        Limits limits =
+                ReplicaContract.flushingAt(5_000)
+                        .with(20_000, SnapshotReplicaTest.snapshots(200_000))
+                        .with(COMPARING);
+        cluster = new ReplicaCluster(3, limits, FitLeaderTest.engines(kind));
+    }
+
+    /** Whole segments go, and the restarts leave nothing in memory to catch up from. */
+    private void leaveOneBehind() {
+        behind = SnapshotReplicaTest.leaveBehind(cluster);
+        for (int i = 0; i < 100; i++) cluster.putSurely("large" + i, "v".repeat(8_000));
+        cluster.run(500);
+        for (ReplicaMember member : cluster.members()) {
+            if (member == behind) continue;
+            member.killProcess();
+            member.start();
+        }
+        cluster.putSurely("last", "of all");
+        right = cluster.leader();
+        wrong =
+                cluster.members().stream()
+                        .filter(member -> member != right && member != behind)
+                        .findFirst()
+                        .orElseThrow();
+    }
+
+    private void divide() {
+        wrong.flushStore();
+        DigestReplicaTest.goWrong(wrong);
+        cluster.runUntil("a division", () -> right.isDivided() && wrong.isDivided());
+    }
+
+    private void divideWithOneBehind(EngineKind kind) {
+        found(kind);
+        cluster.raiseVersion();
+        leaveOneBehind();
+        divide();
+        behind.start();
+    }
+
+    private DigestVerdict verdict() {
+        return DigestReplicaTest.compare(cluster, cluster.leader()).verdict();
+    }
+
+    private void assertNothingEndsIt() {
+        cluster.run(15_000);
+        assertEquals(0, SnapshotReplicaTest.installed(behind));
+        assertInstanceOf(DigestVerdict.Divided.class, verdict());
+    }
+
+    private void choose(ReplicaMember member) {
+        ChangeRecord record = FitLeaderTest.transfer(cluster, Optional.of(member.id()));
+        assertTrue(record.isDone(), () -> "refused: " + record.failure());
+    }
+
+    private static boolean hasOffered(ReplicaMember member) {
+        return member.snapshotEvents().stream()
+                .anyMatch(event -> event instanceof SnapshotEvent.SendingBegan);
+    }
+
+    private void assertTheRightStateStays() {
+        cluster.runUntil("the end of the division", wrong::hasBeenReplaced);
+        cluster.putSurely("after", "it");
+        assertFalse(right.hasBeenReplaced());
+        assertFalse(hasOffered(wrong));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aVoterThatLagsGetsNoSnapshotUntilTheOperatorHasChosen(EngineKind kind) {
+        divideWithOneBehind(kind);
+        assertNothingEndsIt();
+        assertTrue(FitLeaderTest.transfer(cluster, Optional.empty()).isDone());
+        assertNothingEndsIt();
+        choose(right);
+        assertTheRightStateStays();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSnapshotThatBeganBeforeTheVerdictStops(EngineKind kind) {
+        found(kind);
+        cluster.raiseVersion();
+        leaveOneBehind();
+        behind.start();
+        cluster.runUntil("a transfer", () -> behind.status().underway().receiving().isPresent());
+        divide();
+        assertNothingEndsIt();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theChoiceOutlastsAHandOverAndARestart(EngineKind kind) {
+        found(kind);
+        cluster.raiseVersion();
+        leaveOneBehind();
+        divide();
+        choose(right);
+        right.post(new Arrival.Drain());
+        assertTrue(FitLeaderTest.transfer(cluster, Optional.empty()).isDone());
+        right.killProcess();
+        behind.start();
+        cluster.run(10_000);
+        right.start();
+        assertTheRightStateStays();
+    }
+
+    @Test
+    void aChoiceEndsWithItsDivision() {
+        divideWithOneBehind(EngineKind.RAFT);
+        choose(right);
+        assertTheRightStateStays();
+        choose(wrong);
+        cluster.run(10_000);
+        assertEquals(wrong, cluster.leader());
+    }
+
+    @Test
+    void belowVersionFourAVoterThatLagsGetsNoSnapshotEither() {
+        found(EngineKind.RAFT);
+        leaveOneBehind();
+        divide();
+        behind.start();
+        assertNothingEndsIt();
+    }
+}

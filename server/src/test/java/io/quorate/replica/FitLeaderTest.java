@@ -1,0 +1,141 @@
+package io.quorate.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.PeerMessage;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Only a fit member is given a group, whoever chooses the leader. */
+final class FitLeaderTest {
+
+    private static final Map<ReplicaHealth, Arrival> TROUBLES =
+            Map.of(
+                    ReplicaHealth.DISK_FULL, new Arrival.JournalRoom(false),
+                    ReplicaHealth.DISK_STALLED, new Arrival.DiskStall(true),
+                    ReplicaHealth.STOPPING, new Arrival.Drain());
+
+    static ReplicaCluster.Engines engines(EngineKind kind) {
+        return switch (kind) {
+            case RAFT -> new RaftReplicaTest()::engine;
+            case PAXOS -> new PaxosReplicaTest()::engine;
+        };
+    }
+
+    private static ReplicaCluster cluster(EngineKind kind) {
+        var cluster = new ReplicaCluster(3, Limits.defaults(), engines(kind));
+        cluster.raiseVersion();
+        cluster.putSurely("warm", "up");
+        cluster.settle();
+        return cluster;
+    }
+
+    private static List<ReplicaMember> followers(ReplicaCluster cluster) {
+        ReplicaMember leader = cluster.leader();
+        return cluster.members().stream().filter(member -> member != leader).toList();
+    }
+
+    static ChangeRecord transfer(ReplicaCluster cluster, Optional<NodeId> to) {
+        var record = new ChangeRecord();
+        cluster.leader().post(new Arrival.Transfer(to, record));
+        cluster.runUntil("an answer", record::isAnswered);
+        return record;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOperatorWhoNamesAnUnfitMemberIsToldWhy(EngineKind kind) {
+        TROUBLES.forEach(
+                (health, trouble) -> {
+                    ReplicaCluster cluster = cluster(kind);
+                    ReplicaMember unfit = followers(cluster).getFirst();
+                    unfit.post(trouble);
+                    cluster.run(10_000);
+                    assertEquals(
+                            Optional.of(new Failure.UnfitLeader(unfit.id(), health)),
+                            transfer(cluster, Optional.of(unfit.id())).failure());
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderThatChoosesPassesOverAnUnfitMemberUntilItIsFitAgain(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        ReplicaMember full = followers(cluster).getFirst();
+        full.post(new Arrival.JournalRoom(false));
+        for (int i = 0; i < 4; i++) {
+            cluster.run(500);
+            assertTrue(transfer(cluster, Optional.empty()).isDone());
+            assertTrue(cluster.leader() != full);
+        }
+        full.post(new Arrival.JournalRoom(true));
+        cluster.run(10);
+        assertTrue(transfer(cluster, Optional.of(full.id())).isDone());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anUnfitMemberLeavesAnElectionToAFitOne(EngineKind kind) {
+        for (int unfit = 0; unfit < 2; unfit++) {
+            ReplicaCluster cluster = cluster(kind);
+            List<ReplicaMember> followers = followers(cluster);
+            followers.get(unfit).post(new Arrival.JournalRoom(false));
+            cluster.run(500);
+            cluster.leader().crash();
+            assertSame(followers.get(1 - unfit), cluster.leader());
+        }
+    }
+
+    @Test
+    void anUnfitMemberCampaignsIfNoOtherCanWin() {
+        ReplicaCluster cluster = cluster(EngineKind.RAFT);
+        ReplicaMember full = followers(cluster).getFirst();
+        ReplicaMember behind = followers(cluster).getLast();
+        behind.crash();
+        cluster.putSurely("only", "on two");
+        full.post(new Arrival.JournalRoom(false));
+        cluster.leader().crash();
+        behind.start();
+        assertSame(full, cluster.leader());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ifAllAreUnfitTheLeaderStays(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        long term = cluster.leader().status().engine().round();
+        cluster.members().forEach(member -> member.post(new Arrival.JournalRoom(false)));
+        cluster.run(20_000);
+        assertEquals(term, cluster.leader().status().engine().round());
+    }
+
+    @Test
+    void aMemberOfAnOlderReleaseIsSentNoReport() {
+        ReplicaCluster cluster = new ReplicaCluster(3, Limits.defaults(), engines(EngineKind.RAFT));
+        List<PeerMessage> reports = new ArrayList<>();
+        cluster.disturb(
+                message -> {
+                    if (message instanceof ReplicaHealth.Report) reports.add(message);
+                    return ReplicaCluster.Fate.IN_TIME;
+                });
+        ReplicaMember full = followers(cluster).getFirst();
+        for (ReplicaMember peer : cluster.members()) {
+            full.post(new Arrival.Met(peer.id(), 1, ClusterVersion.WITH_GROUPS));
+        }
+        full.post(new Arrival.JournalRoom(false));
+        cluster.run(2_000);
+        assertEquals(List.of(), reports);
+    }
+}
