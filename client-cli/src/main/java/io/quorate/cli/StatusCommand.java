@@ -35,6 +35,12 @@ import java.util.Optional;
         })
 final class StatusCommand extends Subcommand {
 
+    /**
+     * Scripts wait for exactly this {@code cluster_version} before they create groups. So that
+     * field stops here, and {@code feature_level} goes on.
+     */
+    private static final int VERSION_WITH_GROUPS = 3;
+
     @Option(
             names = "--check",
             description = "End with exit code 3 unless a majority confirms a leader.")
@@ -173,7 +179,8 @@ final class StatusCommand extends Subcommand {
                 .field("compacted_revision", status.compactedRevision())
                 .field("removed_revision", status.removedRevision())
                 .field("version", status.version())
-                .field("cluster_version", status.clusterVersion())
+                .field("cluster_version", Math.min(status.clusterVersion(), VERSION_WITH_GROUPS))
+                .field("feature_level", status.clusterVersion())
                 .field("engine", status.engine())
                 .list("members");
         for (Peer peer : status.members()) {
