@@ -57,6 +57,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private ClientCall<Q, R> attempt;
     private Link link;
     private Link.StreamWatch watch;
+    private long sentNanos;
     private boolean isUpkeep;
     private boolean admitted;
     private boolean leftAtOnce;
@@ -147,6 +148,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     final void step(long nowNanos, Input input) {
         List<Effect> effects = machine.step(nowNanos, input);
+        if (input instanceof Input.Refused || input instanceof Input.Broken)
+            link.failed(group, sentNanos, nowNanos);
         if (machine.isEnded()) {
             core.wheel().disarm(timer);
             waitNoMore();
@@ -184,6 +187,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     private void send(long nowNanos, Endpoint to) {
         waitNoMore();
+        sentNanos = nowNanos;
         link = link(to, nowNanos);
         leftAtOnce = link.isReady(nowNanos);
         watch = leftAtOnce ? null : new Link.StreamWatch();

@@ -229,6 +229,7 @@ final class Core {
                 new EndpointName(hostNames, all -> execute(() -> all.forEach(routing::alsoGiven)));
         links[endpoint.index()] =
                 new EndpointLinks(
+                        this,
                         endpoint,
                         (to, windowBytes, nowNanos) -> connected(to, name, windowBytes, nowNanos));
         return links[endpoint.index()];

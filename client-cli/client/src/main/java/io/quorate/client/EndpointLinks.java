@@ -13,6 +13,7 @@ final class EndpointLinks {
         Link dial(Endpoint endpoint, int windowBytes, long nowNanos);
     }
 
+    private final Core core;
     private final Endpoint endpoint;
     private final Dialler dialler;
     private final List<Link> all = new ArrayList<>();
@@ -20,7 +21,8 @@ final class EndpointLinks {
     private Link calls;
     private Link pipes;
 
-    EndpointLinks(Endpoint endpoint, Dialler dialler) {
+    EndpointLinks(Core core, Endpoint endpoint, Dialler dialler) {
+        this.core = core;
         this.endpoint = endpoint;
         this.dialler = dialler;
     }
@@ -30,13 +32,13 @@ final class EndpointLinks {
     }
 
     Link forCalls(long nowNanos) {
-        if (calls == null) calls = dial(Link.WINDOW_BYTES, nowNanos);
+        if (calls == null) calls = toAnyMember(Link.WINDOW_BYTES, nowNanos);
         return calls;
     }
 
     /** Streams of batches have their own link, so that a full one delays no call. */
     Link forPipes(long nowNanos) {
-        if (pipes == null) pipes = dial(Link.WINDOW_BYTES, nowNanos);
+        if (pipes == null) pipes = toAnyMember(Link.WINDOW_BYTES, nowNanos);
         return pipes;
     }
 
@@ -45,7 +47,7 @@ final class EndpointLinks {
         for (WatchLane lane : lanes) {
             if (lane.hasRoom()) return lane;
         }
-        var added = new WatchLane(dial(Link.WATCH_BYTES, nowNanos));
+        var added = new WatchLane(toAnyMember(Link.WATCH_BYTES, nowNanos));
         lanes.add(added);
         return added;
     }
@@ -54,6 +56,12 @@ final class EndpointLinks {
     Link another(long nowNanos) {
         all.removeIf(link -> link.channel().isTerminated());
         return dial(Link.WINDOW_BYTES, nowNanos);
+    }
+
+    private Link toAnyMember(int windowBytes, long nowNanos) {
+        Link link = dial(windowBytes, nowNanos);
+        link.reconnectBy(new Reconnector(core, endpoint, link.channel(), nowNanos));
+        return link;
     }
 
     private Link dial(int windowBytes, long nowNanos) {

@@ -58,6 +58,7 @@ final class Group {
 
     void markAsRing() {
         isRing = true;
+        routing.markAsRing();
     }
 
     Routing routing() {

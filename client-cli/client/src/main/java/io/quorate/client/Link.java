@@ -20,6 +20,7 @@ import io.quorate.wire.IpLiteral;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -57,6 +58,7 @@ final class Link {
     private final ManagedChannel channel;
     private final NameLookup.Names names;
     private final boolean hasName;
+    private Optional<Reconnector> reconnector = Optional.empty();
     private long lastResetNanos;
     private long lastLookNanos;
 
@@ -120,12 +122,23 @@ final class Link {
     boolean isReady(long nowNanos) {
         ConnectivityState state = channel.getState(false);
         if (state == ConnectivityState.READY) return true;
+        reconnector.ifPresent(Reconnector::connecting);
         if (state == ConnectivityState.TRANSIENT_FAILURE
                 && nowNanos - lastResetNanos >= RECONNECT_PACE_NANOS) {
             lastResetNanos = nowNanos;
             channel.resetConnectBackoff();
         }
         return false;
+    }
+
+    /** From now on it may move to another member behind the same address. */
+    void reconnectBy(Reconnector its) {
+        reconnector = Optional.of(its);
+    }
+
+    /** An attempt on it has failed, and the group's routing has heard of it. */
+    void failed(Group group, long beganNanos, long nowNanos) {
+        reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
     }
 
     boolean hasName() {

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Endpoint;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 
@@ -11,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Asks where the members are while the client is in use. So it finds members that have moved, even
- * if none of them leads, and even if none stays at a configured address. An unused client asks
- * nothing. Owned by the event loop.
+ * if none of them leads, and even if none stays at a configured address. It also finds out when a
+ * silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
  */
 final class MemberSearch implements Completion<MemberStatus> {
 
@@ -22,10 +23,14 @@ final class MemberSearch implements Completion<MemberStatus> {
     /** How many intervals to wait while all members answer. */
     private static final int CALM_INTERVALS = 10;
 
+    /** How many intervals lie between two requests to a silent endpoint. */
+    private static final int PROBE_INTERVALS = 5;
+
     private final Core core;
     private boolean isUsed;
     private boolean isRunning;
     private int intervals;
+    private long intervalsInAll;
 
     MemberSearch(Core core) {
         this.core = core;
@@ -47,6 +52,7 @@ final class MemberSearch implements Completion<MemberStatus> {
         intervals++;
         boolean isDue = core.routing().missesMember() || (isUsed && intervals >= CALM_INTERVALS);
         if (isDue) ask();
+        if (++intervalsInAll % PROBE_INTERVALS == 0) probeSilent();
         isUsed = false;
         core.afterwards(INTERVAL_NANOS, this::intervalPassed);
     }
@@ -54,14 +60,34 @@ final class MemberSearch implements Completion<MemberStatus> {
     private void ask() {
         intervals = 0;
         long deadline = System.nanoTime() + INTERVAL_NANOS;
-        var machine = new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline);
+        ask(new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline), this);
+    }
+
+    /** So no caller has to find out whether the nearest member is back. Its view may be old. */
+    private void probeSilent() {
+        Completion<MemberStatus> ignored =
+                new Completion<>() {
+                    @Override
+                    public void succeeded(MemberStatus status) {}
+
+                    @Override
+                    public void failed(KvException why) {}
+                };
+        long deadline = System.nanoTime() + INTERVAL_NANOS;
+        for (Endpoint endpoint : core.routing().configured()) {
+            if (core.routing().isSilent(endpoint))
+                ask(CallMachine.askOne(core.routing(), endpoint, deadline), ignored);
+        }
+    }
+
+    private void ask(CallMachine machine, Completion<MemberStatus> then) {
         new UnaryCall<>(
                         core.routes().first(),
                         ClusterGrpc.getStatusMethod(),
                         StatusRequest.getDefaultInstance(),
                         machine,
                         status -> Wire.status("", status),
-                        this)
+                        then)
                 .asUpkeep()
                 .begin();
     }

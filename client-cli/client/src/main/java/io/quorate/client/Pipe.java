@@ -87,7 +87,9 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
     }
 
     void expired(long nowNanos, Piped<PipedCall<?, ?, ?>> piped) {
-        step(nowNanos, new PipelineInput.Expired<>(piped));
+        var effects = machine.step(nowNanos, new PipelineInput.Expired<>(piped));
+        if (machine.isStuck()) stream.ifPresent(silent -> silent.failed(nowNanos));
+        carryOut(nowNanos, effects, PipelineResult.getDefaultInstance());
     }
 
     void close() {
@@ -187,6 +189,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
 
         private final Link link;
         private final ClientCall<PipelineRequest, PipelineResponse> call;
+        private long beganNanos;
 
         Stream(Link link) {
             var method = KvGrpc.getPipelineMethod();
@@ -194,7 +197,12 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
             this.call = link.channel().newCall(method, CallOptions.DEFAULT);
         }
 
+        void failed(long nowNanos) {
+            link.failed(group, beganNanos, nowNanos);
+        }
+
         void begin(long nowNanos) {
+            beganNanos = nowNanos;
             call.start(this, group.leadersHeaders(nowNanos));
             call.request(1);
         }
@@ -227,7 +235,9 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
             if (isOld()) return;
             long now = System.nanoTime();
             for (PipelineResult result : response.getResultsList()) {
-                carryOut(now, machine.step(now, input(result)), result);
+                var effects = machine.step(now, input(result));
+                if (result.hasFailure()) failed(now);
+                carryOut(now, effects, result);
             }
             call.request(1);
             write();
@@ -245,7 +255,10 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
         private void closed(Status status, Metadata trailers) {
             if (isOld()) return;
             stream = Optional.empty();
-            step(System.nanoTime(), ending(status, trailers));
+            long now = System.nanoTime();
+            var effects = machine.step(now, ending(status, trailers));
+            failed(now);
+            carryOut(now, effects, PipelineResult.getDefaultInstance());
         }
     }
 

@@ -159,7 +159,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
 
     private void open(long now, Endpoint to, long from) {
         WatchLane lane = core.links(to).forWatch(now);
-        var opened = new Stream(lane, lane.link().isReady(now));
+        var opened = new Stream(lane, lane.link().isReady(now), now);
         stream = Optional.of(opened);
         opened.begin(request.toBuilder().setFromRevision(from).build());
     }
@@ -177,12 +177,14 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
 
         private final WatchLane lane;
         private final boolean leftAtOnce;
+        private final long beganNanos;
         private final Link.StreamWatch watch = new Link.StreamWatch();
         private final ClientCall<WatchRequest, WatchResponse> call;
         private boolean isAsking;
         private boolean hasSpoken;
 
-        Stream(WatchLane lane, boolean leftAtOnce) {
+        Stream(WatchLane lane, boolean leftAtOnce, long beganNanos) {
+            this.beganNanos = beganNanos;
             this.lane = lane;
             this.leftAtOnce = leftAtOnce;
             this.call = lane.link().channel().newCall(WatchGrpc.getWatchMethod(), watch.watching());
@@ -247,6 +249,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
                             ? CUT_SHORT
                             : refusal(
                                     Refusals.read(status, trailers, sent(), core.routes()::learn)));
+            lane.link().failed(leg.group(), beganNanos, System.nanoTime());
         }
     }
 }

@@ -123,6 +123,7 @@ public final class CallMachine {
         if (now >= deadlineNanos) return failUndone();
         lastSendNanos = deadlineNanos - lastWordsNanos(deadlineNanos - now);
         if (kind == CallKind.ASK_ONE) return ask(now, asked);
+        routing.returnIfDue(now);
         return askNext(now);
     }
 
@@ -210,7 +211,8 @@ public final class CallMachine {
     private List<Effect> refused(long now, Input.Refused refused) {
         lastReason = refused.reason();
         serverSpoke = true;
-        routing.spoke(asked);
+        if (kind == CallKind.ASK_ONE) routing.spoke(asked);
+        else routing.refused(now, asked, refused.outcome(), refused.reason());
         routing.met(refused.clusterId());
         if (refused.reason() == Reason.WRONG_CLUSTER) {
             routing.noteOtherCluster(asked, refused.clusterId());
@@ -274,6 +276,7 @@ public final class CallMachine {
         if (!cancelled) routing.failed(asked);
         if (mayComeTwice() && sent == Sent.MAYBE) mayBeDone = true;
         if (kind == CallKind.WRITE && sent == Sent.MAYBE) {
+            if (!cancelled) routing.avoid(now, asked);
             Reason reason = cancelled ? Reason.CANCELLED : silence;
             return fail(Outcome.UNKNOWN, reason, asked.address() + ": " + what);
         }
@@ -308,7 +311,9 @@ public final class CallMachine {
     private List<Effect> stillSilent(long now, Sent sent) {
         boolean mayComeBack = sent == Sent.NEVER || serverSpoke;
         long excluded = mayComeBack ? 1L << asked.index() : tried;
-        boolean othersMayHelp = routing.next(kind, excluded).isPresent();
+        boolean mayReconnect =
+                sent == Sent.MAYBE && kind != CallKind.ASK_ONE && routing.seemsBalanced(asked);
+        boolean othersMayHelp = mayReconnect || routing.next(kind, excluded).isPresent();
         if (sent == Sent.NEVER && othersMayHelp) return abandon();
         boolean isPatient = kind == CallKind.WRITE || kind == CallKind.WAIT;
         if (isPatient || pagesArrived || !othersMayHelp) {

@@ -133,6 +133,7 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> openNext(long now) {
+        routing.returnIfDue(now);
         Optional<Endpoint> next = routing.next(kind, tried);
         return next.isPresent() ? open(now, next.get()) : pause(now, 0);
     }
@@ -217,6 +218,7 @@ public final class PipelineMachine<O> {
         if (!unanswered.anyIsSent()) return nonsense();
         Piped<O> failed = nextAnswered(now);
         Reason why = refusal.reason();
+        routing.refused(now, asked, refusal.outcome(), why);
         note(why, refusal.message());
         if (failed.isTold()) return List.of();
         return switch (refusal.outcome()) {
@@ -253,7 +255,7 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> ended(long now, Input.Refused why) {
-        routing.spoke(asked);
+        routing.refused(now, asked, why.outcome(), why.reason());
         routing.met(why.clusterId());
         if (why.reason() == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, why.clusterId());
         note(why.reason(), why.message());

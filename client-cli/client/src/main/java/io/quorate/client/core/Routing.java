@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -51,6 +52,9 @@ public final class Routing {
      */
     private static final int CROWD = 16;
 
+    /** How long calls stay with another member before they try the nearest one again. */
+    static final long AWAY_NANOS = 10_000_000_000L;
+
     private final AddressBook book;
     private final int configured;
     private final RandomGenerator random;
@@ -58,6 +62,14 @@ public final class Routing {
     private Endpoint leader;
     private String leaderNode = "";
     private int preferred;
+
+    /** A bit for each endpoint that could not do its last request for this group. */
+    private long avoided;
+
+    /** When calls go to the nearest member again; empty before the first call. */
+    private OptionalLong returnNanos = OptionalLong.empty();
+
+    private boolean isRing;
 
     /** Silent endpoints are asked in turn, so that one that hangs hides none that is back. */
     private int firstOfSilent;
@@ -163,6 +175,21 @@ public final class Routing {
                 && Collections.frequency(book.members().values(), endpoint.address()) != 1;
     }
 
+    /** Whether an endpoint is known to be no member's own address. */
+    boolean seemsBalanced(Endpoint endpoint) {
+        return mayBeBalanced(endpoint) && !book.members().isEmpty();
+    }
+
+    /** Whether the member behind an endpoint has failed its last request, or was silent. */
+    public boolean isTroubled(Endpoint endpoint) {
+        return book.isSilent(endpoint) || !isUntried(endpoint, avoided);
+    }
+
+    /** The group has no leader. Its calls stay with the member that wrote last, for a while. */
+    public void markAsRing() {
+        isRing = true;
+    }
+
     /** The cluster for which requests are meant; 0 until a member has named it. */
     public long clusterId() {
         return book.clusterId();
@@ -199,7 +226,7 @@ public final class Routing {
      * The endpoint that a call asks next. First comes the leader, if that helps the call, then the
      * configured endpoints, from the one that last worked on, and then those from hints. Endpoints
      * that did not answer their last request come after all others, so that one that hangs does not
-     * delay every call.
+     * delay every call. Before them come those that are avoided, except for local reads.
      *
      * @param tried a bit for each endpoint that the call has asked in this round
      */
@@ -208,7 +235,8 @@ public final class Routing {
         boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasStrangers());
         boolean knowsLeader = leader != null && book.has(leader);
         if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
-        return nextOf(tried, anywhere);
+        if (isLocal || avoided == 0) return nextOf(tried, anywhere);
+        return nextOf(tried | avoided | book.silent(), anywhere).or(() -> nextOf(tried, anywhere));
     }
 
     private Optional<Endpoint> nextOf(long tried, boolean anywhere) {
@@ -269,6 +297,8 @@ public final class Routing {
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
+        // The member was to forward the request, so it has no way to the leader.
+        if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
                 endpointOf(refused.hint().address()).filter(named -> isUntried(named, tried));
@@ -306,8 +336,11 @@ public final class Routing {
         leader = asked;
         leaderNode = node;
         String knownAs = book.nodeAt(asked);
-        if (knownAs.isEmpty() || knownAs.equals(node)) book.noteNode(asked, node);
-        else book.endpointOfNode(node).ifPresent(its -> leader = its);
+        if (knownAs.isEmpty() || knownAs.equals(node) || isRing) {
+            book.noteNode(asked, node);
+        } else if (unreachable.isEmpty()) {
+            book.endpointOfNode(node).filter(book::isTrusted).ifPresent(its -> leader = its);
+        }
         if (!lastWriter.isEmpty() && !lastWriter.equals(node)) succeeded.accept(leader());
         lastWriter = node;
     }
@@ -331,6 +364,37 @@ public final class Routing {
         lookForSilent();
     }
 
+    /**
+     * A member has refused a request. If the cause may be its own, others come first for a while.
+     */
+    void refused(long nowNanos, Endpoint endpoint, Outcome outcome, Reason reason) {
+        spoke(endpoint);
+        boolean isUnready = reason.remedy() == Remedy.ANOTHER_MEMBER || reason == Reason.BEHIND;
+        if (outcome == Outcome.UNKNOWN || isUnready) avoid(nowNanos, endpoint);
+    }
+
+    /**
+     * Others come first until the endpoint does a request, or the client returns to the nearest.
+     */
+    void avoid(long nowNanos, Endpoint endpoint) {
+        notLeading(endpoint);
+        if (book.has(endpoint)) avoided |= 1L << endpoint.index();
+        returnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
+    }
+
+    /**
+     * A call begins. From time to time it tries the nearest member again, unless that is silent.
+     */
+    void returnIfDue(long nowNanos) {
+        if (returnNanos.isPresent()) {
+            if (nowNanos - returnNanos.getAsLong() < 0) return;
+            preferred = 0;
+            avoided = 0;
+            if (isRing && leader != null) notLeading(leader);
+        }
+        returnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
+    }
+
     /** How long a connection to an endpoint may take before another one is asked. */
     long connectPatienceNanos(Endpoint endpoint) {
         return book.isSilent(endpoint) && !isLeader(endpoint)
@@ -341,6 +405,7 @@ public final class Routing {
     /** An endpoint has answered. */
     void spoke(Endpoint endpoint) {
         book.trust(endpoint);
+        avoided &= ~(1L << endpoint.index());
     }
 
     /** An endpoint is not the leader, or cannot serve as one. */

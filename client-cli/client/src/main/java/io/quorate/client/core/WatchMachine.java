@@ -208,7 +208,7 @@ public final class WatchMachine<E> {
     private List<WatchEffect<E>> refused(long now, WatchInput.Refused<E> refusal) {
         Reason reason = refusal.reason();
         String message = refusal.message();
-        routing.spoke(asked);
+        routing.refused(now, asked, Outcome.NOT_DONE, reason);
         if (reason == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, refusal.clusterId());
         lastReason = reason;
         note(message);

@@ -134,8 +134,8 @@ final class CallMachineTest extends CallCases {
         hanging.step(DEADLINE, RESET);
 
         var next = new CallMachine(routing, CallKind.WRITE, 2 * DEADLINE);
-        assertEquals(TO_A, next.step(DEADLINE, STARTED));
-        assertEquals(TO_C, next.step(DEADLINE + 1, refused(Reason.NO_LEADER)));
+        assertEquals(TO_C, next.step(DEADLINE, STARTED));
+        assertEquals(TO_A, next.step(DEADLINE + 1, refused(Reason.NO_LEADER)));
         assertEquals(TO_B, next.step(DEADLINE + 2, refused(Reason.NO_LEADER)));
     }
 

@@ -1,0 +1,92 @@
+package io.quorate.client.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** Calls leave a member that cannot work, and later return to the nearest one. */
+final class NearestMemberTest extends CallCases {
+
+    private static final Input UNKNOWN =
+            new Input.Refused(Outcome.UNKNOWN, Reason.TOO_FEW_REPLICAS, LeaderHint.NONE, 0, "");
+
+    /** Makes a call that meets these inputs. Returns where it went first. */
+    private static List<Effect> call(Routing routing, CallKind kind, long now, Input... inputs) {
+        var call = new CallMachine(routing, kind, now + DEADLINE);
+        List<Effect> first = call.step(now, STARTED);
+        for (Input input : inputs) call.step(now, input);
+        return first;
+    }
+
+    private List<Effect> write(long now, Input... inputs) {
+        return call(routing, CallKind.WRITE, now, inputs);
+    }
+
+    private static Input by(String node) {
+        return new Input.Answered(node);
+    }
+
+    @Test
+    void afterAnUnknownOutcomeARingsCallsGoElsewhereAndReturnLater() {
+        routing.markAsRing();
+        assertEquals(TO_A, write(0, by("n1")));
+        assertEquals(TO_A, write(MILLI, UNKNOWN));
+
+        assertEquals(TO_B, write(MILLI, UNKNOWN));
+        assertEquals(TO_C, write(MILLI, by("n3")));
+        assertEquals(TO_C, write(Routing.AWAY_NANOS, by("n3")));
+        assertEquals(TO_A, write(Routing.AWAY_NANOS + MILLI));
+    }
+
+    @Test
+    void afterAnUnknownOutcomeAGroupsCallAsksAnotherMemberAndStaysWithTheLeader() {
+        write(0, by("n1"));
+        write(0, UNKNOWN);
+
+        assertEquals(TO_B, write(0, notLeader("n3", "c:1"), by("n3")));
+        assertEquals(TO_C, write(2 * Routing.AWAY_NANOS));
+    }
+
+    @Test
+    void aMemberThatWasNotReadyIsAskedAfterTheOthersButStillServesLocalReads() {
+        write(0, refused(Reason.NO_SPACE), refused(Reason.INVALID));
+
+        assertEquals(TO_B, write(0));
+        assertEquals(TO_A, call(routing, CallKind.LOCAL_READ, 0));
+    }
+
+    @Test
+    void readsReturnToTheNearestMemberOnlyOnceItAnswersAgain() {
+        call(routing, CallKind.LOCAL_READ, 0, REFUSED_CONNECTION, by("n2"));
+        assertEquals(TO_B, call(routing, CallKind.LOCAL_READ, Routing.AWAY_NANOS, by("n2")));
+
+        routing.spoke(routing.configured().getFirst());
+
+        assertEquals(TO_A, call(routing, CallKind.LOCAL_READ, 2 * Routing.AWAY_NANOS));
+    }
+
+    @Test
+    void aReadDoesNotWaitForASilentMemberBehindABalancer() {
+        var balanced = new Routing(List.of("balancer:1"), new SplittableRandom(3));
+        balanced.learnMembers(Map.of("n1", "a:1", "n2", "b:1"));
+        var read = new CallMachine(balanced, CallKind.LINEARIZABLE_READ, DEADLINE);
+        read.step(0, STARTED);
+
+        assertEquals(ABANDON, read.step(CallMachine.READ_PATIENCE_NANOS, SILENT));
+    }
+
+    @Test
+    void forwardedWritesDoNotTryTheLeadersAddressAgain() {
+        var balanced = new Routing(List.of("balancer:1"), new SplittableRandom(3));
+        Input hint = notLeader("n1", "a:1");
+        call(balanced, CallKind.LOCAL_READ, 0, by("n2"));
+        call(balanced, CallKind.WRITE, 0, hint, REFUSED_CONNECTION);
+        call(balanced, CallKind.WRITE, 0, hint, by("n1"));
+
+        assertEquals(send(0, "balancer:1"), call(balanced, CallKind.WRITE, 0));
+    }
+}
