@@ -20,6 +20,7 @@ import io.quorate.client.core.Sent;
 import io.quorate.v1.KeyspaceRoute;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Drives one {@link CallMachine}: carries out its effects over gRPC and feeds it what happens. Its
@@ -57,6 +58,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private ClientCall<Q, R> attempt;
     private Link link;
     private Link.StreamWatch watch;
+    private RouteCheck routeCheck;
     private long sentNanos;
     private boolean isUpkeep;
     private boolean admitted;
@@ -229,8 +231,15 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     /** An attempt has ended. */
     void closed(Status status, Metadata trailers) {
         Input input =
-                status.isOk() ? ended() : Refusals.read(status, trailers, sent(), this::routed);
+                status.isOk() ? ended() : Refusals.read(status, trailers, sent(), this::follows);
         step(System.nanoTime(), input);
+    }
+
+    private boolean follows(KeyspaceRoute named) {
+        if (routeCheck == null) routeCheck = new RouteCheck(core.routes());
+        Optional<KeyspaceRoute> route = routeCheck.judge(System.nanoTime(), named);
+        route.ifPresent(this::routed);
+        return route.isPresent();
     }
 
     /** The attempt was refused, because its keyspace lives in another group. */

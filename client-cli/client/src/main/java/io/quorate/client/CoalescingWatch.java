@@ -126,7 +126,7 @@ public final class CoalescingWatch implements AutoCloseable {
         hasPage = true;
         Header header = page.header();
         if (page.last()) {
-            goOnWith(new Source.Changes(client.watch(query.from(header.revision() + 1))));
+            goOnWith(new Source.Changes(client.watchAfter(header, query)));
         }
         return Optional.of(
                 new CoalescedUpdate.State(

@@ -10,7 +10,9 @@ import java.util.Optional;
  */
 final class Enrolment {
 
-    private final Map<Integer, Inquiry<Registration>> byGroup = new HashMap<>();
+    private record Place(Group group, Inquiry<Registration> registration) {}
+
+    private final Map<Integer, Place> byGroup = new HashMap<>();
     private volatile Optional<Registration> inFirst = Optional.empty();
 
     /** The registration with group 1, if it is made. May be called from any thread. */
@@ -19,7 +21,11 @@ final class Enrolment {
     }
 
     Inquiry<Registration> in(Group group) {
-        return byGroup.computeIfAbsent(group.number(), number -> group.registrations().take());
+        if (!byGroup.containsKey(group.number())) {
+            byGroup.values().removeIf(place -> place.group().hasEnded());
+            byGroup.put(group.number(), new Place(group, group.registrations().take()));
+        }
+        return byGroup.get(group.number()).registration();
     }
 
     /** A call has got the registration with a group. */

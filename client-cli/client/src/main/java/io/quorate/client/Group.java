@@ -35,6 +35,7 @@ final class Group {
     private final Set<Waits> waiting = new LinkedHashSet<>();
     private final Registrations registrations = new Registrations(this);
     private boolean isRing;
+    private boolean hasEnded;
 
     Group(Core core, int number, Routing routing) {
         this.core = core;
@@ -59,6 +60,15 @@ final class Group {
     void markAsRing() {
         isRing = true;
         routing.markAsRing();
+    }
+
+    /** Whether its keyspace is deleted. Its streams close by themselves when they are unused. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    void markAsEnded() {
+        hasEnded = true;
     }
 
     Routing routing() {

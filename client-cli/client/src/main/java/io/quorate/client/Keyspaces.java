@@ -163,7 +163,9 @@ public final class Keyspaces {
     public KeyspaceResult delete(String name) {
         var method = KeyspacesGrpc.getDeleteMethod();
         var request = DeleteKeyspaceRequest.newBuilder().setName(name).build();
-        return about(name, CallKind.WRITE, method, request);
+        KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
+        client.execute(() -> client.core.routes().deleted(name));
+        return deleted;
     }
 
     private <Q extends MessageLite> KeyspaceResult about(

@@ -118,6 +118,13 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         return subscription;
     }
 
+    /** Watches the changes after a read, in the keyspace that was read. */
+    Watch watchAfter(Header read, WatchQuery query) {
+        var watch = new Watch();
+        watch.begin(WatchCall.after(read, core, options, query, watch.sink()));
+        return watch;
+    }
+
     /** Watches changes for the client itself, on the event loop. */
     Routed<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
         var call = WatchCall.of(core, options, query, sink);

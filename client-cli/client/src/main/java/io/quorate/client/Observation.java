@@ -58,7 +58,7 @@ public final class Observation implements AutoCloseable {
         boolean isNews = latest.filter(last -> last.leader().equals(result.leader())).isEmpty();
         latest = Optional.of(result);
         if (isNews && untold.getAndSet(latest).isEmpty()) teller.tell(this::tell);
-        if (watch.isEmpty()) watch(result.header().revision() + 1);
+        if (watch.isEmpty()) watch(result.header());
         else if (isStale) read();
     }
 
@@ -66,29 +66,32 @@ public final class Observation implements AutoCloseable {
         listener.leads(untold.getAndSet(Optional.empty()).orElseThrow().leader());
     }
 
-    private void watch(long from) {
+    private void watch(Header read) {
         Bytes places = name.concat(Bytes.utf8("/"));
-        var query = WatchQuery.prefix(places).from(from);
-        watch =
-                Optional.of(
-                        client.watch(
-                                query,
-                                new WatchCall.Sink() {
-                                    @Override
-                                    public void updated(WatchUpdate update) {
-                                        changed(update);
-                                    }
+        Routed<WatchCall> call =
+                WatchCall.after(
+                        read,
+                        client.core,
+                        client.options(),
+                        WatchQuery.prefix(places),
+                        new WatchCall.Sink() {
+                            @Override
+                            public void updated(WatchUpdate update) {
+                                changed(update);
+                            }
 
-                                    @Override
-                                    public boolean hasRoom() {
-                                        return true;
-                                    }
+                            @Override
+                            public boolean hasRoom() {
+                                return true;
+                            }
 
-                                    @Override
-                                    public void ended(KvException why) {
-                                        watchEnded(why);
-                                    }
-                                }));
+                            @Override
+                            public void ended(KvException why) {
+                                watchEnded(why);
+                            }
+                        });
+        watch = Optional.of(call);
+        call.begin();
     }
 
     /** During a read, a change may concern a leader that only the answer will name. */

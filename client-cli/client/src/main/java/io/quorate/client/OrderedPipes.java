@@ -27,6 +27,10 @@ final class OrderedPipes {
         if (lastTurns.merge(group, leg.turn(), Math::max) > leg.turn()) {
             throw KvException.notDone(Reason.KEYSPACE_NOT_FOUND, "the keyspace was deleted");
         }
+        if (!pipes.containsKey(group)) {
+            pipes.values().removeIf(pipe -> pipe.group().hasEnded());
+            lastTurns.keySet().removeIf(number -> number != group && !pipes.containsKey(number));
+        }
         return pipes.computeIfAbsent(
                 group, number -> new Pipe(leg.group(), CallKind.LINEARIZABLE_READ));
     }

@@ -37,6 +37,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
 
     private final Core core;
     private final Group group;
+    private final RouteCheck routeCheck;
     private final PipelineMachine<PipedCall<?, ?, ?>> machine;
     private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
     private Optional<Stream> stream = Optional.empty();
@@ -54,6 +55,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
     Pipe(Group group, CallKind kind) {
         this.core = group.core();
         this.group = group;
+        this.routeCheck = new RouteCheck(core.routes());
         this.machine = new PipelineMachine<>(group.routing(), kind);
     }
 
@@ -75,6 +77,10 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
         while (hasSent && stream.isPresent() && stream.get().call.isReady()) {
             hasSent = step(System.nanoTime(), WRITABLE);
         }
+    }
+
+    Group group() {
+        return group;
     }
 
     /** Whether a new call should take another stream, because it would wait here. */
@@ -272,7 +278,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
                 PipelineFailure failure = result.getFailure();
                 yield new PipelineInput.Refused<>(
                         Refusals.refused(
-                                failure.getDetail(), failure.getMessage(), core.routes()::learn));
+                                failure.getDetail(), failure.getMessage(), routeCheck::learns));
             }
             case RESULT_NOT_SET ->
                     new PipelineInput.Refused<>(
@@ -287,7 +293,7 @@ final class Pipe implements TimerWheel.Sleeper, Group.Waits {
 
     private PipelineInput<PipedCall<?, ?, ?>> ending(Status status, Metadata trailers) {
         if (status.isOk()) return new PipelineInput.Broken<>(CUT_SHORT);
-        Input why = Refusals.read(status, trailers, Sent.MAYBE, core.routes()::learn);
+        Input why = Refusals.read(status, trailers, Sent.MAYBE, routeCheck::learns);
         if (why instanceof Input.Refused refused) return new PipelineInput.Ended<>(refused);
         if (why instanceof Input.Broken broken) return new PipelineInput.Broken<>(broken.message());
         throw new IllegalStateException("no failure: " + why);

@@ -20,7 +20,7 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Reads why a gRPC call failed. A status with the protocol's typed detail comes from the server.
@@ -41,9 +41,11 @@ final class Refusals {
      * Turns the failure of an attempt into an input of the call.
      *
      * @param sent whether the request may have reached the server
-     * @param routes hears where the keyspace lives, if the request went to another group
+     * @param routes hears where the keyspace lives, if the request went to another group, and says
+     *     whether that is to be believed
      */
-    static Input read(Status status, Metadata trailers, Sent sent, Consumer<KeyspaceRoute> routes) {
+    static Input read(
+            Status status, Metadata trailers, Sent sent, Predicate<KeyspaceRoute> routes) {
         String message = Optional.ofNullable(status.getDescription()).orElse("");
         Optional<ErrorDetail> detail = detail(status, trailers);
         if (detail.isPresent()) return refused(detail.get(), message, routes);
@@ -77,10 +79,15 @@ final class Refusals {
 
     /** Turns the protocol's typed detail into an input of the call. */
     static Input.Refused refused(
-            ErrorDetail detail, String message, Consumer<KeyspaceRoute> routes) {
+            ErrorDetail detail, String message, Predicate<KeyspaceRoute> routes) {
         if (!detail.hasRoute()) return refused(detail, reason(detail), message);
         KeyspaceRoute route = detail.getRoute();
-        routes.accept(route);
+        if (!routes.test(route)) {
+            return refused(
+                    detail,
+                    Reason.NOT_CONFIRMED,
+                    "no majority confirms where keyspace '" + route.getKeyspace() + "' lives");
+        }
         String where = "keyspace '" + route.getKeyspace() + "' lives in group " + route.getGroup();
         return refused(detail, Reason.KEYSPACE_NOT_FOUND, where);
     }

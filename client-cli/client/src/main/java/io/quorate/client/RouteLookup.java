@@ -16,10 +16,14 @@ import java.util.Optional;
 
 /**
  * Asks group 1 to describe a keyspace. Both its answer and its refusal name the keyspace's group.
+ * Its first attempts are linearizable whatever the level is, because a member that is cut off may
+ * know a deleted keyspace.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 
     private final Completion<Integer> found;
+    private final long beganNanos = System.nanoTime();
+    private int attempts;
     private KeyspaceResponse answer = KeyspaceResponse.getDefaultInstance();
     private Optional<KeyspaceRoute> elsewhere = Optional.empty();
 
@@ -38,6 +42,16 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
                         .build(),
                 new CallMachine(first.routing(), CallKind.LINEARIZABLE_READ, deadlineNanos));
         this.found = found;
+    }
+
+    @Override
+    DescribeKeyspaceRequest request() {
+        boolean searchesOn =
+                ++attempts <= RouteCheck.ANSWERS_MAX
+                        && System.nanoTime() - beganNanos < RouteCheck.SEARCH_NANOS;
+        if (!searchesOn) return super.request();
+        var confirmed = RequestContext.newBuilder().setLevel(ConsistencyLevel.LINEARIZABLE);
+        return super.request().toBuilder().setContext(confirmed).build();
     }
 
     @Override

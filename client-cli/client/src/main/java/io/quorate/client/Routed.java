@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * A call on its way to the group of its keyspace. If a group says that the keyspace is not there,
  * and has done nothing, the call is made anew for the group that has it now. It asks no group
- * twice. Runs on the client's event loop.
+ * twice, except for group 1. Runs on the client's event loop.
  *
  * @param <C> the call within one group
  */
@@ -167,6 +167,8 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
                         && core.routes().known(options.keyspace()).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
+        // If group 1 has named a group that has ended, the keyspace may now be in group 1.
+        if (asked != Groups.FIRST) refusals.remove(Groups.FIRST);
         refusals.put(asked, why);
         group = null;
         call = Optional.empty();

@@ -6,11 +6,9 @@ import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.KeyspaceRoute;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** The groups that a client has met, and which keyspace lives in which. Owned by the event loop. */
@@ -23,7 +21,10 @@ final class Routes {
     private final Group first;
     private final Map<Integer, Group> others = new HashMap<>();
     private final Map<String, Inquiry<Integer>> keyspaces = new HashMap<>();
-    private final Set<String> ofEndedGroups = new HashSet<>();
+
+    /** By the name of a keyspace: the last group that has ended with one of this name. */
+    private final Map<String, Integer> ofEndedGroups = new HashMap<>();
+
     private long clusterId;
     private long turns;
 
@@ -44,7 +45,7 @@ final class Routes {
     private Group met(int number) {
         Consumer<LeaderHint> log =
                 leader -> {
-                    if (group(number).isRing()) return;
+                    if (!others.containsKey(number) || group(number).isRing()) return;
                     Log.info(
                             "Group {} has a new leader: {} at {}",
                             number,
@@ -109,12 +110,24 @@ final class Routes {
     /** A group does not hold a keyspace. */
     void forget(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).forget();
-        if (group != Groups.FIRST) ofEndedGroups.add(keyspace);
+        if (group == Groups.FIRST) return;
+        ofEndedGroups.merge(keyspace, group, Math::max);
+        Optional.ofNullable(others.remove(group)).ifPresent(Group::markAsEnded);
+    }
+
+    /** This client has deleted a keyspace. */
+    void deleted(String keyspace) {
+        known(keyspace).ifPresent(group -> forget(keyspace, group));
+    }
+
+    /** Whether a route leads to a group that has ended. No later group gets a lower number. */
+    boolean hasEnded(KeyspaceRoute route) {
+        return Wire.group(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }
 
     /** Whether this client has known a keyspace of this name outside group 1. */
     boolean hadOwnGroup(String keyspace) {
-        return ofEndedGroups.contains(keyspace)
+        return ofEndedGroups.containsKey(keyspace)
                 || known(keyspace).orElse(Groups.FIRST) != Groups.FIRST;
     }
 

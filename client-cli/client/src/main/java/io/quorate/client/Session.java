@@ -159,7 +159,17 @@ public final class Session implements Kv {
     /** Makes a call with the session's current token, and records its result in the session. */
     private <T extends Answer> CompletableFuture<T> noted(
             Consumer<T> note, BiFunction<Calls, Completion<T>, Undertaking> call) {
-        return Waiting.begun(future -> call.apply(now().calls, noting(note, future)));
+        Floors sent = floors.get();
+        Consumer<T> noted = note.andThen(answer -> forgetEnded(sent, answer.header()));
+        return Waiting.begun(future -> call.apply(now().calls, noting(noted, future)));
+    }
+
+    /** A member takes floors only out of a token that is full. */
+    private void forgetEnded(Floors sent, Header header) {
+        if (sent.rings().size() + sent.groups().size() < Floors.VECTORS_MAX) return;
+        if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
+            floors.updateAndGet(mine -> mine.withoutEnded(sent, after.token().floors()));
+        }
     }
 
     /**

@@ -43,6 +43,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
 
     private final Core core;
     private final Leg leg;
+    private final RouteCheck routeCheck;
     private final WatchRequest request;
     private final WatchMachine<KeyChange> machine;
     private final Sink sink;
@@ -51,21 +52,42 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     private String node = "";
     private boolean hasBegun;
 
+    /** A revision at which the keyspace existed. One that was created later only has its name. */
+    private long existedAt;
+
     /** A watch with a client's options. */
     static Routed<WatchCall> of(Core core, RequestOptions options, WatchQuery query, Sink sink) {
+        return of(core, options, query, sink, Long.MAX_VALUE);
+    }
+
+    /** A watch of the changes after a read, which ends if the keyspace is no longer the same. */
+    static Routed<WatchCall> after(
+            Header read, Core core, RequestOptions options, WatchQuery query, Sink sink) {
+        return of(
+                core,
+                options.withGroup(read.group()),
+                query.from(read.revision() + 1),
+                sink,
+                read.revision());
+    }
+
+    private static Routed<WatchCall> of(
+            Core core, RequestOptions options, WatchQuery query, Sink sink, long existedAt) {
         WatchRequest request = WatchWire.request(query, options.context());
         return new Routed<>(
                 core,
                 options,
                 Aim.GUESSED,
                 Optional.empty(),
-                leg -> new WatchCall(leg, query, request, sink),
+                leg -> new WatchCall(leg, query, request, sink, existedAt),
                 sink::ended);
     }
 
-    private WatchCall(Leg leg, WatchQuery query, WatchRequest request, Sink sink) {
+    private WatchCall(Leg leg, WatchQuery query, WatchRequest request, Sink sink, long existedAt) {
+        this.existedAt = existedAt;
         this.core = leg.group().core();
         this.leg = leg;
+        this.routeCheck = new RouteCheck(core.routes());
         this.request = request;
         this.machine =
                 new WatchMachine<>(
@@ -225,6 +247,15 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
             isAsking = false;
             hasSpoken = true;
             hasBegun = true;
+            if (message.getKeyspaceCreatedRevision() > existedAt) {
+                stream = Optional.empty();
+                Link.cancel(call);
+                step(
+                        new WatchInput.Refused<>(
+                                Reason.KEYSPACE_NOT_FOUND, "the keyspace was deleted"));
+                return;
+            }
+            existedAt = Math.min(existedAt, message.getHeader().getRevision());
             node = message.getHeader().getNode();
             core.routing().met(message.getHeader().getClusterId());
             if (sink.hasRoom()) ask();
@@ -247,8 +278,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
             step(
                     status.isOk()
                             ? CUT_SHORT
-                            : refusal(
-                                    Refusals.read(status, trailers, sent(), core.routes()::learn)));
+                            : refusal(Refusals.read(status, trailers, sent(), routeCheck::learns)));
             lane.link().failed(leg.group(), beganNanos, System.nanoTime());
         }
     }

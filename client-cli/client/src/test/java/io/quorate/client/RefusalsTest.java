@@ -37,7 +37,7 @@ class RefusalsTest {
         Status changed = Status.INTERNAL.withDescription("bad gateway");
         assertEquals(
                 new Input.Broken(Sent.MAYBE, "bad gateway"),
-                Refusals.read(changed, trailers, Sent.MAYBE, route -> {}));
+                Refusals.read(changed, trailers, Sent.MAYBE, route -> true));
     }
 
     @Test
@@ -47,7 +47,7 @@ class RefusalsTest {
                         .setReasonValue(9_999)
                         .setOutcome(OperationOutcome.NOT_DONE)
                         .build();
-        Input.Refused refused = Refusals.refused(detail, "too early", route -> {});
+        Input.Refused refused = Refusals.refused(detail, "too early", route -> true);
         assertEquals(Reason.OTHER, refused.reason());
         assertEquals(Outcome.NOT_DONE, refused.outcome());
         assertEquals("too early", refused.message());
@@ -57,8 +57,8 @@ class RefusalsTest {
     @Test
     void anOutcomeThatIsNotNamedIsUnknown() {
         var detail = ErrorDetail.newBuilder().setReason(ErrorReason.OVERLOADED).build();
-        assertEquals(Outcome.UNKNOWN, Refusals.refused(detail, "", route -> {}).outcome());
+        assertEquals(Outcome.UNKNOWN, Refusals.refused(detail, "", route -> true).outcome());
         var newer = detail.toBuilder().setOutcomeValue(9_999).build();
-        assertEquals(Outcome.UNKNOWN, Refusals.refused(newer, "", route -> {}).outcome());
+        assertEquals(Outcome.UNKNOWN, Refusals.refused(newer, "", route -> true).outcome());
     }
 }

@@ -43,8 +43,7 @@ final class GroupServices implements GroupCalls {
         Arrivals arrivals = group.arrivals();
         AnswerRoom answers = node.memory().answers();
         var failures = new Failures(links.directory(), group.id());
-        var headers =
-                new Headers(links.self(), group.id(), () -> node.holdings().directory().last());
+        var headers = new Headers(links.self(), group.id(), node.holdings()::directory);
         Supplier<Directory> routes =
                 group.id().isFirst() ? node.holdings()::directory : () -> Directory.EMPTY;
         var names =

@@ -22,9 +22,7 @@ final class RingServices implements GroupCalls {
 
     RingServices(Serving node, ServedRing ring, SnapshotSource snapshots) {
 
-        var headers =
-                new Headers(
-                        node.links().self(), ring.id(), () -> node.holdings().directory().last());
+        var headers = new Headers(node.links().self(), ring.id(), node.holdings()::directory);
         var failures = new Failures(node.links().directory(), ring.id());
         Heading heading = (_, answer) -> answer.accept(headers.ofEpoch(ring.epoch()).build());
         maintenance =

@@ -144,6 +144,32 @@ public record Floors(
         return new Floors(place.clusterId(), place.epoch(), next, kept.vectors, kept.rings);
     }
 
+    /**
+     * Without the groups and rings that a member has taken out of a token, because they have ended.
+     *
+     * @param sent the floors of a request
+     * @param answered those of its answer
+     */
+    public Floors withoutEnded(Floors sent, Floors answered) {
+        if (answered.clusterId != clusterId || answered.epoch != epoch || sent.epoch != epoch)
+            return this;
+        if (answered.groups.keySet().containsAll(sent.groups.keySet())
+                && answered.rings.keySet().containsAll(sent.rings.keySet())) return this;
+        return new Floors(
+                clusterId,
+                epoch,
+                without(groups, sent.groups, answered.groups),
+                vectors,
+                without(rings, sent.rings, answered.rings));
+    }
+
+    private static <V> SortedMap<Integer, V> without(
+            SortedMap<Integer, V> own, Map<Integer, V> sent, Map<Integer, V> answered) {
+        var kept = new TreeMap<>(own);
+        kept.keySet().removeIf(number -> sent.containsKey(number) && !answered.containsKey(number));
+        return kept;
+    }
+
     /** The lowest revision at which a read of a group keeps these guarantees. */
     public long demand(int group, Set<Guarantee> guarantees) {
         Floor floor = groups.getOrDefault(group, Floor.NONE);

@@ -124,4 +124,16 @@ final class FloorsTest {
         }
         return new Floors(7, 1, groups, vectors);
     }
+
+    @Test
+    void onlyAGroupThatAMemberHasTakenOutOfTheTokenIsForgotten() {
+        Floors answered = Floors.NONE.afterWrite(new Floors.Place(7, 0, 5, 3));
+        Floors sent = answered.afterWrite(new Floors.Place(7, 0, 5, 2));
+        var meanwhile = new Floors.Place(7, 0, 5, 4);
+
+        assertEquals(
+                answered.afterWrite(meanwhile),
+                sent.afterWrite(meanwhile).withoutEnded(sent, answered));
+        assertEquals(sent, sent.withoutEnded(sent, Floors.NONE));
+    }
 }

@@ -113,9 +113,25 @@ public final class KeyspaceNames {
 
     /**
      * While group 1 cannot confirm a route, clients get the last known one, so other groups go on.
+     * It is marked, because another member may know better.
      */
     private Consumer<Failure> routeOrFail(String name, Asker asker) {
-        return why -> route(name).ifPresentOrElse(asker::refused, () -> asker.failed(why));
+        return why ->
+                directory
+                        .get()
+                        .named(name)
+                        .map(KeyspaceFailures::lastKnownIn)
+                        .ifPresentOrElse(asker::refused, () -> asker.failed(why));
+    }
+
+    /**
+     * A read of a keyspace that lives elsewhere may fail for what it asks of group 1's revisions.
+     */
+    private Consumer<Failure> confirmOrFail(String name, Asker asker) {
+        return why -> {
+            if (route(name).isPresent()) confirm(name, asker, _ -> asker.failed(why));
+            else asker.failed(why);
+        };
     }
 
     /** Whether this node knows the keyspaces of a write and of its fence. */
@@ -182,7 +198,7 @@ public final class KeyspaceNames {
         arrivals.accept(
                 request.apply(
                         answer(
-                                routeOrFail(name, asker),
+                                confirmOrFail(name, asker),
                                 (state, standing) ->
                                         find(name)
                                                 .ifPresentOrElse(

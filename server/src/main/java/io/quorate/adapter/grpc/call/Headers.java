@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.call;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.replica.Arrival;
@@ -25,7 +26,7 @@ public final class Headers {
     private final long clusterId;
     private final String node;
     private final GroupId group;
-    private final Supplier<GroupId> lastGroup;
+    private final Supplier<Directory> directory;
 
     /** For group 1. */
     public Headers(Identity self) {
@@ -34,14 +35,14 @@ public final class Headers {
 
     /** For a group that knows no later one. */
     public Headers(Identity self, GroupId group) {
-        this(self, group, () -> group);
+        this(self, group, () -> Directory.EMPTY);
     }
 
     /**
-     * @param lastGroup the highest number in this node's directory
+     * @param directory the newest that this node has seen
      */
-    public Headers(Identity self, GroupId group, Supplier<GroupId> lastGroup) {
-        this.lastGroup = lastGroup;
+    public Headers(Identity self, GroupId group, Supplier<Directory> directory) {
+        this.directory = directory;
         this.group = group;
         this.clusterId = self.clusterId();
         this.node = self.node().name();
@@ -54,12 +55,14 @@ public final class Headers {
 
     /** Reads a session's token for this group. Throws the call's status if it is invalid. */
     public Token token(RequestContext context) {
-        return Token.read(context.getSessionToken(), clusterId, group);
+        return Token.read(context.getSessionToken(), clusterId, group)
+                .without(its -> directory.get().hasEnded(its));
     }
 
     /** The highest number of a group that this node has heard of. */
     public GroupId lastGroup() {
-        return lastGroup.get();
+        GroupId last = directory.get().last();
+        return last.compareTo(group) < 0 ? group : last;
     }
 
     /** The cluster's id in all headers. */

@@ -71,6 +71,15 @@ public final class KeyspaceFailures {
 
     /** Why group 1 refuses a request for a keyspace that lives elsewhere. */
     public static StatusRuntimeException elsewhere(Home home) {
+        return elsewhere(home, KeyspaceRoute.newBuilder());
+    }
+
+    /** The same if no majority has confirmed that it still does. */
+    public static StatusRuntimeException lastKnownIn(Home home) {
+        return elsewhere(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
+    }
+
+    private static StatusRuntimeException elsewhere(Home home, KeyspaceRoute.Builder route) {
         String name = home.keyspace().name();
         int group = home.group().value();
         return Failures.status(
@@ -82,8 +91,7 @@ public final class KeyspaceFailures {
                         + ": use a client that knows groups; not done",
                 Failures.notDone(ErrorReason.UNSUPPORTED)
                         .setRoute(
-                                KeyspaceRoute.newBuilder()
-                                        .setKeyspace(name)
+                                route.setKeyspace(name)
                                         .setGroup(group)
                                         .setQuorum(home.ring().isPresent())));
     }

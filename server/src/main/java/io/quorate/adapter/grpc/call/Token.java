@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.call;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.v1.GroupFloor;
@@ -14,6 +15,9 @@ import io.quorate.v1.SessionToken;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -96,6 +100,33 @@ public final class Token {
         if (floors.getVectorsCount() > VECTORS_MAX) {
             throw mangled("it names more than " + VECTORS_MAX + " keyspaces");
         }
+    }
+
+    /**
+     * Without the floors of groups that have ended, if it has no room for more. The floor with the
+     * highest number stays, because it shows a member that its directory is old.
+     */
+    Token without(Predicate<GroupId> hasEnded) {
+        boolean isFull =
+                floors.getRingsCount() >= VECTORS_MAX
+                        || floors.getGroupsCount() > Directory.HOMES_MAX + 1;
+        if (!isFull) return this;
+        int last =
+                IntStream.concat(
+                                floors.getGroupsList().stream().mapToInt(GroupFloor::getGroup),
+                                floors.getRingsList().stream().mapToInt(RingFloor::getGroup))
+                        .max()
+                        .orElseThrow();
+        IntPredicate stays =
+                number -> number < 1 || number == last || !hasEnded.test(new GroupId(number));
+        var kept = floors.toBuilder().clearGroups().clearRings();
+        floors.getGroupsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addGroups);
+        floors.getRingsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addRings);
+        return new Token(kept.build(), asked);
     }
 
     /** Why a token is refused. */

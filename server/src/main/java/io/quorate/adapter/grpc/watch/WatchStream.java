@@ -8,6 +8,7 @@ import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.Headers;
 import io.quorate.adapter.grpc.memory.AnswerRoom;
 import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.core.command.Keyspace;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.Interest;
 import io.quorate.core.state.KeyEvent;
@@ -48,6 +49,8 @@ final class WatchStream implements WatchSink {
     private final WireEvents events;
     private Optional<Long> watch = Optional.empty();
     private long epoch;
+    private String keyspaceName = "";
+    private long keyspaceCreated;
 
     WatchStream(
             ServerCallStreamObserver<WatchResponse> call,
@@ -77,6 +80,7 @@ final class WatchStream implements WatchSink {
      * it.
      */
     void begin(ReadLevel now, String keyspace, KeyspaceNames names) {
+        keyspaceName = keyspace;
         call.setOnReadyThreshold(WAITING_BYTES_MAX);
         call.setOnReadyHandler(() -> signal(WatchSignal.Ready::new));
         call.setOnCancelHandler(() -> signal(WatchSignal.Closed::new));
@@ -99,6 +103,11 @@ final class WatchStream implements WatchSink {
 
     private void open(KeyValueMachine state, Standing standing, int keyspace) {
         epoch = standing.epoch();
+        // The revision of a creation is one of group 1. Any other group ends with its keyspace.
+        if (failures.group().isFirst()) {
+            keyspaceCreated =
+                    state.keyspaces().named(keyspaceName).map(Keyspace::createdRevision).orElse(0L);
+        }
         if (call.isCancelled()) return;
         watch = hub.open(interest.apply(keyspace), from, progressNanos, this);
     }
@@ -118,7 +127,8 @@ final class WatchStream implements WatchSink {
         var response =
                 WatchResponse.newBuilder()
                         .setHeader(headers.ofWatch(standing))
-                        .setThrough(sending.through());
+                        .setThrough(sending.through())
+                        .setKeyspaceCreatedRevision(keyspaceCreated);
         for (KeyEvent event : sending.events()) response.addEvents(events.of(event));
         call.onNext(response.build());
     }

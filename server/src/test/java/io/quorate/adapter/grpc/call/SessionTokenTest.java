@@ -208,4 +208,21 @@ final class SessionTokenTest {
         token.refuseOrderAfterRings(asked);
         assertEquals(3, searches.get());
     }
+
+    @Test
+    void aFullTokenLosesTheFloorsOfEndedRingsButNotItsHighest() {
+        var full = floors(0, 5, 9);
+        for (int ring = 2; ring < 2 + Token.VECTORS_MAX; ring++)
+            full.addRings(RingFloor.newBuilder().setGroup(ring));
+        Token token = Token.read(sealed(full), CLUSTER, new GroupId(30));
+        assertThrows(StatusRuntimeException.class, token::inRing);
+
+        Token left = token.without(group -> !group.isFirst() && group.value() != 3);
+
+        SessionFloors after = content(left.withRing(0, left.inRing().toBuilder()));
+        assertEquals(
+                List.of(3, 17, 30),
+                after.getRingsList().stream().map(RingFloor::getGroup).toList());
+        assertEquals(full.getGroupsList(), after.getGroupsList());
+    }
 }

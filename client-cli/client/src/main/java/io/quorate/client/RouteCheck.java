@@ -1,0 +1,62 @@
+package io.quorate.client;
+
+import io.quorate.v1.KeyspaceRoute;
+
+import java.util.Optional;
+
+/**
+ * Decides whether a call follows a route that a member names. A member that is cut off may name
+ * that of a deleted keyspace, so the call asks others first. If none confirms a route, group 1 has
+ * no majority, and the newest route keeps the other groups and the rings in use. Owned by the event
+ * loop.
+ */
+final class RouteCheck {
+
+    /** More than a minority of seven members has. */
+    static final int ANSWERS_MAX = 4;
+
+    /** How long a call looks for a member that can confirm a route. */
+    static final long SEARCH_NANOS = 1_000_000_000L;
+
+    private final Routes routes;
+    private Optional<KeyspaceRoute> newest = Optional.empty();
+    private String keyspace = "";
+    private int answers;
+    private long firstNanos;
+
+    RouteCheck(Routes routes) {
+        this.routes = routes;
+    }
+
+    /** The route to follow; empty if another member is to be asked. */
+    Optional<KeyspaceRoute> judge(long nowNanos, KeyspaceRoute route) {
+        boolean hasEnded = routes.hasEnded(route);
+        if (!hasEnded && !route.getUnconfirmed()) return follow(route);
+        if (!keyspace.equals(route.getKeyspace())) {
+            keyspace = route.getKeyspace();
+            newest = Optional.empty();
+            answers = 0;
+            firstNanos = nowNanos;
+        }
+        // Group 1 confirms the route to an ended group until it frees the name. Earlier releases
+        // mark no route.
+        boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
+        if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
+            newest = Optional.of(route);
+        }
+        boolean searchesOn = ++answers < ANSWERS_MAX && nowNanos - firstNanos < SEARCH_NANOS;
+        return searchesOn ? Optional.empty() : newest.flatMap(this::follow);
+    }
+
+    private Optional<KeyspaceRoute> follow(KeyspaceRoute route) {
+        keyspace = "";
+        return Optional.of(route);
+    }
+
+    /** Whether the call follows a route, which the client then remembers. */
+    boolean learns(KeyspaceRoute route) {
+        Optional<KeyspaceRoute> followed = judge(System.nanoTime(), route);
+        followed.ifPresent(routes::learn);
+        return followed.isPresent();
+    }
+}
