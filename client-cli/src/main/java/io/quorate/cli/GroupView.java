@@ -106,6 +106,13 @@ record GroupView(SortedMap<String, GroupStatus> byMember) {
         Table table = table();
         groups.forEach(group -> group.row(table));
         table.print(streams);
+        for (GroupView group : groups) {
+            GroupStatus best = group.best();
+            if (best.whyBehind().isEmpty()) continue;
+            streams.line(
+                    "Group %d does not have the cluster's members yet: it %s."
+                            .formatted(best.number(), best.whyBehind()));
+        }
     }
 
     void row(Table table, String... more) {
@@ -141,6 +148,7 @@ record GroupView(SortedMap<String, GroupStatus> byMember) {
                 .field("store_bytes", best.storeBytes())
                 .list("voters");
         best.voters().forEach(json::value);
-        return json.endList();
+        json.endList();
+        return best.whyBehind().isEmpty() ? json : json.field("why_behind", best.whyBehind());
     }
 }

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             KeyspaceListCommand.class,
             KeyspaceDescribeCommand.class,
             KeyspaceAlterCommand.class,
+            KeyspaceRecoverCommand.class,
             KeyspaceDeleteCommand.class
         },
         footer = {

@@ -21,6 +21,14 @@ final class KeyspaceDescribeCommand extends Subcommand {
     int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().describe(name);
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
+        boolean waits = result.keyspace().ring().filter(it -> !it.awaited().isEmpty()).isPresent();
+        if (waits && !wantsJson()) {
+            streams.line(
+                    "Start the nodes that it waits for. If they are lost, see 'kvctl keyspace"
+                            + " recover "
+                            + name
+                            + "'.");
+        }
         return ExitCode.DONE;
     }
 }

@@ -1,6 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.client.ChangeResult;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -25,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
             "  kvctl member add n4=10.0.0.4:7201 n5=10.0.0.5:7201 --wait --timeout 1m",
             "  kvctl member add --learner n4=10.0.0.4:7201"
         })
-final class MemberAddCommand extends MemberChange {
+final class MemberAddCommand extends CheckedMemberChange {
 
     @Parameters(
             arity = "1..*",
@@ -41,11 +44,15 @@ final class MemberAddCommand extends MemberChange {
     private boolean learner;
 
     @Override
-    CompletableFuture<ChangeResult> ask(KvClient client) {
+    CompletableFuture<ChangeResult> change(ClusterChanges changes) {
         Map<String, String> addresses = addresses(members);
-        return learner
-                ? client.cluster().addLearners(addresses)
-                : client.cluster().addVoters(addresses);
+        return learner ? changes.addLearners(addresses) : changes.addVoters(addresses);
+    }
+
+    @Override
+    CompletableFuture<CheckResult> check(ClusterChecks checks) {
+        Map<String, String> addresses = addresses(members);
+        return learner ? checks.addLearners(addresses) : checks.addVoters(addresses);
     }
 
     @Override

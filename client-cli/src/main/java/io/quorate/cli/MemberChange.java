@@ -43,7 +43,7 @@ abstract class MemberChange extends Subcommand {
     }
 
     @Override
-    final int run(KvClient client, Streams streams) throws IOException {
+    int run(KvClient client, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         ChangeResult result = result(ask(client));
         boolean isOver = waits && waitUntilOver(client, deadline);

@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.client.ChangeResult;
-import io.quorate.client.KvClient;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -13,14 +15,19 @@ import java.util.concurrent.CompletableFuture;
         name = "promote",
         description = "Turns learners into voters, once they have caught up.",
         footer = {"", "Examples:", "  kvctl member promote n4"})
-final class MemberPromoteCommand extends MemberChange {
+final class MemberPromoteCommand extends CheckedMemberChange {
 
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The id of a learner.")
     private List<String> names;
 
     @Override
-    CompletableFuture<ChangeResult> ask(KvClient client) {
-        return client.cluster().promote(names);
+    CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+        return changes.promote(names);
+    }
+
+    @Override
+    CompletableFuture<CheckResult> check(ClusterChecks checks) {
+        return checks.promote(names);
     }
 
     @Override

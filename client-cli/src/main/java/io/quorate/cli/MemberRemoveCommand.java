@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.client.ChangeResult;
-import io.quorate.client.KvClient;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -21,14 +23,19 @@ import java.util.concurrent.CompletableFuture;
             "Examples:",
             "  kvctl member remove n2"
         })
-final class MemberRemoveCommand extends MemberChange {
+final class MemberRemoveCommand extends CheckedMemberChange {
 
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The id of a member.")
     private List<String> names;
 
     @Override
-    CompletableFuture<ChangeResult> ask(KvClient client) {
-        return client.cluster().remove(names);
+    CompletableFuture<ChangeResult> change(ClusterChanges changes) {
+        return changes.remove(names);
+    }
+
+    @Override
+    CompletableFuture<CheckResult> check(ClusterChecks checks) {
+        return checks.remove(names);
     }
 
     @Override

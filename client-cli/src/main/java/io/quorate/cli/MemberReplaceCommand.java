@@ -1,6 +1,9 @@
 package io.quorate.cli;
 
 import io.quorate.client.ChangeResult;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
 import io.quorate.client.KvClient;
 
 import picocli.CommandLine.Command;
@@ -22,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
             "Examples:",
             "  kvctl member replace n2 n5=10.0.0.5:7201"
         })
-final class MemberReplaceCommand extends MemberChange {
+final class MemberReplaceCommand extends CheckedMemberChange {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The id of the member to remove.")
     private String name;
@@ -40,9 +43,15 @@ final class MemberReplaceCommand extends MemberChange {
     }
 
     @Override
-    CompletableFuture<ChangeResult> ask(KvClient client) {
+    CompletableFuture<ChangeResult> change(ClusterChanges changes) {
         var address = address().entrySet().iterator().next();
-        return client.cluster().replace(name, address.getKey(), address.getValue());
+        return changes.replace(name, address.getKey(), address.getValue());
+    }
+
+    @Override
+    CompletableFuture<CheckResult> check(ClusterChecks checks) {
+        var address = address().entrySet().iterator().next();
+        return checks.replace(name, address.getKey(), address.getValue());
     }
 
     @Override

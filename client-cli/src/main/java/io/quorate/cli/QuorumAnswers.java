@@ -72,8 +72,9 @@ final class QuorumAnswers {
                 .field("replicas", ring.replicas())
                 .field("joining", ring.joining())
                 .field("leaving", ring.leaving())
-                .field("conflicts", ring.conflicts())
-                .end();
+                .field("conflicts", ring.conflicts());
+        if (!ring.awaited().isEmpty()) json.field("awaited", ring.awaited());
+        json.end();
     }
 
     static String words(Ring ring) {
@@ -82,6 +83,7 @@ final class QuorumAnswers {
                                 ring.copies(), ring.r(), ring.w(), rule(ring), all(ring.replicas()))
                 + (ring.joining().isEmpty() ? "" : "; joining: " + all(ring.joining()))
                 + (ring.leaving().isEmpty() ? "" : "; leaving: " + all(ring.leaving()))
+                + (ring.awaited().isEmpty() ? "" : "; waits for: " + all(ring.awaited()))
                 + (ring.conflicts() == 0 ? "" : "; keys with several values: " + ring.conflicts());
     }
 

@@ -28,6 +28,11 @@ record SpecialCase(Reason reason, String sign, String what, String next) {
                             "the fence is from another group",
                             "Give the lock and the write the same --keyspace"),
                     new SpecialCase(
+                            Reason.WOULD_LOSE_QUORUM,
+                            "the keyspace ",
+                            "the change would stop a keyspace",
+                            "See all with --dry-run, or overrule them with --force"),
+                    new SpecialCase(
                             Reason.KEYSPACE_FULL,
                             "as many as it may",
                             "there is no room for another keyspace of this kind",

@@ -56,6 +56,7 @@ final class UnusedOptionsTest {
         example("keyspace delete", "x");
         example("keyspace describe", "x");
         example("keyspace list", "");
+        example("keyspace recover", "x");
         example("group list", "");
         example("group describe", "2");
         example("group transfer-leader", "2", "x n2");
@@ -67,7 +68,8 @@ final class UnusedOptionsTest {
         example("top", "--count 1");
         example("member list", "");
         example("member add", "n4=10.0.0.4:7201");
-        example("member remove", "n2");
+        example("member can-stop", "n2");
+        example("member remove", "n2", "n2 --dry-run");
         example("member replace", "n2 n4=10.0.0.4:7201");
         example("member promote", "n4");
         example("member write-quorum", "2");

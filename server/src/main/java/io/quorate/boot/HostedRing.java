@@ -91,7 +91,13 @@ final class HostedRing implements Hosted {
                         new SecureRandom().nextLong());
         this.served =
                 new ServedRing(
-                        id, home.keyspace(), epoch, node.loop(), resident::ring, resident::status);
+                        id,
+                        home.keyspace(),
+                        epoch,
+                        node.loop(),
+                        resident::ring,
+                        resident::status,
+                        node.peers()::up);
     }
 
     ServedRing served() {

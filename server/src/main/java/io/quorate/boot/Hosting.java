@@ -263,6 +263,11 @@ final class Hosting implements Steward.Host, Holdings {
     }
 
     @Override
+    public boolean canWrite() {
+        return node.get().loop().residents().canWrite();
+    }
+
+    @Override
     public boolean haveFollowed(Members cluster) {
         return directory().homes().stream().map(Home::group).allMatch(held::containsKey)
                 && held.values().stream().allMatch(hosted -> hosted.hasFollowed(cluster));

@@ -31,10 +31,34 @@ import java.util.function.Function;
  */
 public final class ClusterChanges {
 
+    private enum Mode {
+        CHECKED,
+        FORCED
+    }
+
     private final KvClient client;
+    private final boolean isForced;
 
     ClusterChanges(KvClient client) {
+        this(client, Mode.CHECKED);
+    }
+
+    private ClusterChanges(KvClient client, Mode mode) {
         this.client = client;
+        this.isForced = mode == Mode.FORCED;
+    }
+
+    /** Says what a change, or the stop of a member, would do to each keyspace. */
+    public ClusterChecks checks() {
+        return new ClusterChecks(client);
+    }
+
+    /**
+     * Changes that the leader makes even if they stop a keyspace outside group 1. It refuses others
+     * then, with {@code WOULD_LOSE_QUORUM}.
+     */
+    public ClusterChanges forced() {
+        return new ClusterChanges(client, Mode.FORCED);
     }
 
     /**
@@ -43,7 +67,7 @@ public final class ClusterChanges {
      * @param addresses each new id, and host:port where its peers reach it
      */
     public CompletableFuture<ChangeResult> addVoters(Map<String, String> addresses) {
-        return add(AddMembersRequest.newBuilder(), addresses);
+        return add(addition(addresses));
     }
 
     /**
@@ -52,35 +76,47 @@ public final class ClusterChanges {
      * @param addresses each new id, and host:port where its peers reach it
      */
     public CompletableFuture<ChangeResult> addLearners(Map<String, String> addresses) {
-        return add(AddMembersRequest.newBuilder().setAsLearners(true), addresses);
+        return add(addition(addresses).setAsLearners(true));
     }
 
-    private CompletableFuture<ChangeResult> add(
-            AddMembersRequest.Builder request, Map<String, String> addresses) {
-        addresses.forEach((id, address) -> request.addMembers(member(id, address)));
-        return change(ClusterGrpc.getAddMembersMethod(), request.build());
+    private CompletableFuture<ChangeResult> add(AddMembersRequest.Builder request) {
+        return change(ClusterGrpc.getAddMembersMethod(), request.setForce(isForced).build());
     }
 
     /** Removes members, for good. */
     public CompletableFuture<ChangeResult> remove(Collection<String> ids) {
-        var request = RemoveMembersRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
+        var request = removal(ids).setForce(isForced).build();
         return change(ClusterGrpc.getRemoveMembersMethod(), request);
     }
 
     /** Replaces a member with a new one, and removes the old one for good. */
     public CompletableFuture<ChangeResult> replace(String id, String newId, String address) {
-        var request =
-                ReplaceMemberRequest.newBuilder()
-                        .setId(id)
-                        .setReplacement(member(newId, address))
-                        .build();
+        var request = replacement(id, newId, address).setForce(isForced).build();
         return change(ClusterGrpc.getReplaceMemberMethod(), request);
     }
 
     /** Turns learners into voters. */
     public CompletableFuture<ChangeResult> promote(Collection<String> ids) {
-        var request = PromoteMembersRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
+        var request = promotion(ids).setForce(isForced).build();
         return change(ClusterGrpc.getPromoteMembersMethod(), request);
+    }
+
+    static AddMembersRequest.Builder addition(Map<String, String> addresses) {
+        var request = AddMembersRequest.newBuilder();
+        addresses.forEach((id, address) -> request.addMembers(member(id, address)));
+        return request;
+    }
+
+    static RemoveMembersRequest.Builder removal(Collection<String> ids) {
+        return RemoveMembersRequest.newBuilder().addAllIds(List.copyOf(ids));
+    }
+
+    static ReplaceMemberRequest.Builder replacement(String id, String newId, String address) {
+        return ReplaceMemberRequest.newBuilder().setId(id).setReplacement(member(newId, address));
+    }
+
+    static PromoteMembersRequest.Builder promotion(Collection<String> ids) {
+        return PromoteMembersRequest.newBuilder().addAllIds(List.copyOf(ids));
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
  * @param revision the newest that the member has applied
  * @param storeBytes the size of its state on the member's disk
  * @param voters their ids
+ * @param whyBehind for people: why it does not have the cluster's members yet; empty if it has
  */
 public record GroupStatus(
         int number,
@@ -24,4 +25,34 @@ public record GroupStatus(
         long commitIndex,
         long appliedIndex,
         long storeBytes,
-        List<String> voters) {}
+        List<String> voters,
+        String whyBehind) {
+
+    /** A group that has the cluster's members. */
+    public GroupStatus(
+            int number,
+            String keyspace,
+            String engine,
+            MemberStatus.Role role,
+            String leader,
+            long term,
+            long revision,
+            long commitIndex,
+            long appliedIndex,
+            long storeBytes,
+            List<String> voters) {
+        this(
+                number,
+                keyspace,
+                engine,
+                role,
+                leader,
+                term,
+                revision,
+                commitIndex,
+                appliedIndex,
+                storeBytes,
+                voters,
+                "");
+    }
+}

@@ -77,6 +77,7 @@ public final class Groups {
                 group.getCommitIndex(),
                 group.getAppliedIndex(),
                 group.getStoreBytes(),
-                List.copyOf(group.getVotersList()));
+                List.copyOf(group.getVotersList()),
+                group.getWhyBehind());
     }
 }

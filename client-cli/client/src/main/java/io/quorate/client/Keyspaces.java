@@ -16,8 +16,11 @@ import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
+import io.quorate.v1.RecoverKeyspaceRequest;
+import io.quorate.v1.RecoverKeyspaceResponse;
 import io.quorate.v1.Replication;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -166,6 +169,34 @@ public final class Keyspaces {
         KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
         client.execute(() -> client.core.routes().deleted(name));
         return deleted;
+    }
+
+    /** Says what {@link #recoverWithDataLoss} would do, and changes nothing. */
+    public RecoveryResult checkRecovery(String name) {
+        return recover(CallKind.WAIT, RecoverKeyspaceRequest.newBuilder().setName(name));
+    }
+
+    /**
+     * Makes a quorum keyspace stop waiting for removed replicas that do not answer. The writes that
+     * only they have are lost for good, and those may be all.
+     */
+    public RecoveryResult recoverWithDataLoss(String name) {
+        var request = RecoverKeyspaceRequest.newBuilder().setName(name).setAcceptDataLoss(true);
+        return recover(CallKind.WRITE, request);
+    }
+
+    private RecoveryResult recover(CallKind kind, RecoverKeyspaceRequest.Builder request) {
+        var method = KeyspacesGrpc.getRecoverMethod();
+        KvClient first = client.inGroup(Groups.FIRST);
+        return client.await(() -> first.ask(kind, method, request.build(), Keyspaces::recovery));
+    }
+
+    private static RecoveryResult recovery(RecoverKeyspaceResponse response) {
+        return new RecoveryResult(
+                Wire.header(response.getHeader()),
+                List.copyOf(response.getGivenUpList()),
+                List.copyOf(response.getRemainingList()),
+                List.copyOf(response.getAwaitedList()));
     }
 
     private <Q extends MessageLite> KeyspaceResult about(

@@ -43,7 +43,8 @@ final class QuorumWire {
                 List.copyOf(ring.getReplicasList()),
                 List.copyOf(ring.getJoiningList()),
                 List.copyOf(ring.getLeavingList()),
-                ring.getConflicts());
+                ring.getConflicts(),
+                List.copyOf(ring.getAwaitedList()));
     }
 
     static QuorumReceipt receipt(io.quorate.v1.QuorumReceipt receipt) {

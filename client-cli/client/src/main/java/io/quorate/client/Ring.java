@@ -11,6 +11,8 @@ import java.util.List;
  * @param joining those of them that still fetch the keys
  * @param leaving removed members that still hand their keys over
  * @param conflicts how many keys have several values on the member that answered
+ * @param awaited while a replica joins or leaves: the holders that the member cannot reach. The
+ *     ring waits for them
  */
 public record Ring(
         int copies,
@@ -20,4 +22,19 @@ public record Ring(
         List<String> replicas,
         List<String> joining,
         List<String> leaving,
-        long conflicts) {}
+        long conflicts,
+        List<String> awaited) {
+
+    /** A ring that waits for nobody. */
+    public Ring(
+            int copies,
+            int r,
+            int w,
+            QuorumSettings.Conflict conflict,
+            List<String> replicas,
+            List<String> joining,
+            List<String> leaving,
+            long conflicts) {
+        this(copies, r, w, conflict, replicas, joining, leaving, conflicts, List.of());
+    }
+}

@@ -17,6 +17,9 @@ import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Standing;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
+import io.quorate.v1.CheckChangeRequest;
+import io.quorate.v1.CheckResponse;
+import io.quorate.v1.CheckStopRequest;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.NewMember;
 import io.quorate.v1.PromoteMembersRequest;
@@ -46,18 +49,21 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Arrivals arrivals;
     private final Failures failures;
     private final GrpcPeers peers;
+    private final MemberChecks checks;
 
     ClusterService(
             Headers headers,
             StatusDescription description,
             Arrivals arrivals,
             Failures failures,
-            GrpcPeers peers) {
+            GrpcPeers peers,
+            MemberChecks checks) {
         this.headers = headers;
         this.description = description;
         this.arrivals = arrivals;
         this.failures = failures;
         this.peers = peers;
+        this.checks = checks;
     }
 
     @Override
@@ -79,40 +85,81 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void addMembers(AddMembersRequest request, StreamObserver<ChangeResponse> responses) {
-        change(
-                responses,
-                () -> {
-                    var added = addresses(request.getMembersList());
-                    return request.getAsLearners()
-                            ? new MembershipChange.AddLearners(added)
-                            : new MembershipChange.AddVoters(added);
-                });
+        if (request.getForce()) change(responses, () -> changeOf(request));
+        else changeIfSafe(responses, () -> changeOf(request));
     }
 
     @Override
     public void removeMembers(
             RemoveMembersRequest request, StreamObserver<ChangeResponse> responses) {
-        change(responses, () -> new MembershipChange.Remove(ids(request.getIdsList())));
+        if (request.getForce()) change(responses, () -> changeOf(request));
+        else changeIfSafe(responses, () -> changeOf(request));
     }
 
     @Override
     public void replaceMember(
             ReplaceMemberRequest request, StreamObserver<ChangeResponse> responses) {
-        change(
-                responses,
-                () -> {
-                    NodeId old = id(request.getId());
-                    NewMember replacement = request.getReplacement();
-                    var added = addresses(List.of(replacement));
-                    return new MembershipChange.Replace(
-                            old, added.firstKey(), replacement.getPeerAddress());
-                });
+        if (request.getForce()) change(responses, () -> changeOf(request));
+        else changeIfSafe(responses, () -> changeOf(request));
     }
 
     @Override
     public void promoteMembers(
             PromoteMembersRequest request, StreamObserver<ChangeResponse> responses) {
-        change(responses, () -> new MembershipChange.Promote(ids(request.getIdsList())));
+        if (request.getForce()) change(responses, () -> changeOf(request));
+        else changeIfSafe(responses, () -> changeOf(request));
+    }
+
+    @Override
+    public void checkChange(CheckChangeRequest request, StreamObserver<CheckResponse> responses) {
+        Answers.checked(
+                responses,
+                () -> {
+                    failures.requireFirstGroup();
+                    checks.checkChange(changeOf(request), responses);
+                });
+    }
+
+    @Override
+    public void checkStop(CheckStopRequest request, StreamObserver<CheckResponse> responses) {
+        Answers.checked(
+                responses,
+                () -> {
+                    failures.requireFirstGroup();
+                    checks.checkStop(ids(request.getIdsList()), peers.self().node(), responses);
+                });
+    }
+
+    private MembershipChange changeOf(CheckChangeRequest request) {
+        return switch (request.getChangeCase()) {
+            case ADD -> changeOf(request.getAdd());
+            case REMOVE -> changeOf(request.getRemove());
+            case REPLACE -> changeOf(request.getReplace());
+            case PROMOTE -> changeOf(request.getPromote());
+            case CHANGE_NOT_SET -> throw Failures.invalid("no change is named");
+        };
+    }
+
+    private MembershipChange changeOf(AddMembersRequest request) {
+        var added = addresses(request.getMembersList());
+        return request.getAsLearners()
+                ? new MembershipChange.AddLearners(added)
+                : new MembershipChange.AddVoters(added);
+    }
+
+    private static MembershipChange changeOf(RemoveMembersRequest request) {
+        return new MembershipChange.Remove(ids(request.getIdsList()));
+    }
+
+    private MembershipChange changeOf(ReplaceMemberRequest request) {
+        NodeId old = id(request.getId());
+        NewMember replacement = request.getReplacement();
+        var added = addresses(List.of(replacement));
+        return new MembershipChange.Replace(old, added.firstKey(), replacement.getPeerAddress());
+    }
+
+    private static MembershipChange changeOf(PromoteMembersRequest request) {
+        return new MembershipChange.Promote(ids(request.getIdsList()));
     }
 
     @Override
@@ -163,6 +210,15 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         } catch (StatusRuntimeException invalid) {
             Answers.fail(responses, invalid);
         }
+    }
+
+    private void changeIfSafe(StreamObserver<ChangeResponse> responses, Asked asked) {
+        Answers.checked(
+                responses,
+                () -> {
+                    failures.requireFirstGroup();
+                    checks.guard(asked.change(), responses, () -> change(responses, asked));
+                });
     }
 
     private ChangeResponse changed(Standing standing, Optional<NodeId> leader) {

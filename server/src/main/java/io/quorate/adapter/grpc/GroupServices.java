@@ -95,10 +95,14 @@ final class GroupServices implements GroupCalls {
                         () -> links.otherLeader(group.bearings()),
                         failures,
                         headers.clusterId());
+        var groups = new GroupsService(links, node.holdings());
+        var surveyor = new Surveyor(node, line, groups, failures);
+        var checks = new MemberChecks(group, node.holdings(), surveyor, headers, failures);
+        var recovery = new RingRecovery(group, names, surveyor, headers, failures);
         services =
                 List.of(
                         new KvService(names, writes, headers, failures, past, ranges, pipelines),
-                        new KeyspacesService(writes, headers, failures, names, homes),
+                        new KeyspacesService(writes, headers, failures, names, homes, recovery),
                         new ClientsService(writes, headers),
                         new WatchService(
                                 arrivals, headers, failures, names, group.watches(), answers),
@@ -106,8 +110,8 @@ final class GroupServices implements GroupCalls {
                         new HistoryService(writes, headers),
                         new LocksService(locking),
                         new ElectionsService(locking),
-                        new ClusterService(headers, description, arrivals, failures, links),
-                        new GroupsService(new Headers(links.self()), node.holdings()),
+                        new ClusterService(headers, description, arrivals, failures, links, checks),
+                        groups,
                         maintenance,
                         new DigestsService(arrivals, headers));
         maintenance.start();

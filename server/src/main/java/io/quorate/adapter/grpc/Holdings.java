@@ -22,6 +22,9 @@ public interface Holdings {
     /** The rings that this node holds, ascending. */
     List<ServedRing> rings();
 
+    /** Whether this node's disk takes writes. */
+    boolean canWrite();
+
     /** Whether every group has completed the last change of the cluster's members. */
     boolean haveFollowed(Members cluster);
 }

@@ -29,6 +29,8 @@ import io.quorate.v1.KeyspaceResponse;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
+import io.quorate.v1.RecoverKeyspaceRequest;
+import io.quorate.v1.RecoverKeyspaceResponse;
 import io.quorate.v1.Replication;
 import io.quorate.v1.RequestContext;
 
@@ -45,9 +47,16 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     private final Failures failures;
     private final KeyspaceNames names;
     private final Homes homes;
+    private final RingRecovery recovery;
 
     KeyspacesService(
-            Writes writes, Headers headers, Failures failures, KeyspaceNames names, Homes homes) {
+            Writes writes,
+            Headers headers,
+            Failures failures,
+            KeyspaceNames names,
+            Homes homes,
+            RingRecovery recovery) {
+        this.recovery = recovery;
         this.writes = writes;
         this.headers = headers;
         this.failures = failures;
@@ -163,6 +172,12 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                 new Command.DeleteKeyspace(id),
                                 request.getContext(),
                                 homes.onceFree(responses)));
+    }
+
+    @Override
+    public void recover(
+            RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> responses) {
+        Answers.checked(responses, () -> recovery.recover(request, responses));
     }
 
     private static void named(

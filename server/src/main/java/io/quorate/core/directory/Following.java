@@ -64,9 +64,13 @@ public final class Following {
 
     /** Whether a group has committed the same voters and learners as the cluster has. */
     public static boolean hasArrived(EngineStatus group, Members cluster) {
-        Members members = group.members();
+        return group.commitIndex() >= group.membersIndex()
+                && hasMembersOf(group.members(), cluster);
+    }
+
+    /** Whether a group has the same voters and learners as the cluster, committed or not. */
+    public static boolean hasMembersOf(Members members, Members cluster) {
         return !members.isChanging()
-                && group.commitIndex() >= group.membersIndex()
                 && members.ids().equals(cluster.ids())
                 && members.voters().equals(cluster.voters());
     }

@@ -253,6 +253,11 @@ public final class Residents implements Mailboxes {
         }
     }
 
+    /** Whether this node can store what its groups and rings take. */
+    public boolean canWrite() {
+        return hasRoom && !isDiskStalled && !isRefusing();
+    }
+
     /** Whether every request is refused. */
     public boolean isRefusing() {
         return obstacle.isPresent();

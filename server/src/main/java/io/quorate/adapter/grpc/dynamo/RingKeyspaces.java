@@ -9,9 +9,11 @@ import io.quorate.adapter.grpc.call.KeyspaceFailures;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Route;
+import io.quorate.core.dynamo.Condition;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
@@ -24,6 +26,8 @@ import io.quorate.v1.QuorumSettings;
 import io.quorate.v1.RingDescription;
 
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.Set;
 
 /** Founds and describes quorum keyspaces. A ring describes its own, so that needs no majority. */
 public final class RingKeyspaces implements BindableService {
@@ -73,8 +77,23 @@ public final class RingKeyspaces implements BindableService {
         return WireKeys.keyspace(held.keyspace(), held.id())
                 .setKeys(status.keys())
                 .setBytes(status.bytes())
-                .setRing(described(status.ring()).setConflicts(status.conflicts()))
+                .setRing(
+                        described(status.ring())
+                                .setConflicts(status.conflicts())
+                                .addAllAwaited(Replies.names(awaited(status, held.up().get()))))
                 .build();
+    }
+
+    /** A replica that joins or leaves needs all other holders. */
+    private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
+        List<NodeId> holders = status.ring().holders();
+        boolean isChanging =
+                !holders.equals(status.ring().at(Ring.Stage.FULL))
+                        || status.condition() == Condition.JOINING
+                        || status.peers().stream()
+                                .flatMap(peer -> peer.condition().stream())
+                                .anyMatch(Condition.JOINING::equals);
+        return holders.stream().filter(holder -> isChanging && !up.contains(holder)).toList();
     }
 
     /** The wire form of a ring, without its secret. */

@@ -1,12 +1,14 @@
 package io.quorate.adapter.grpc.dynamo;
 
 import io.quorate.adapter.grpc.call.KeyspaceFailures;
+import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.node.Mailboxes;
 
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +17,7 @@ import java.util.function.Supplier;
  * @param keyspace as it was created
  * @param epoch that of the cluster
  * @param ring as this node knows it now
+ * @param up this node, and the peers that seem to be up
  */
 public record ServedRing(
         GroupId id,
@@ -22,7 +25,8 @@ public record ServedRing(
         long epoch,
         Mailboxes mailboxes,
         Supplier<Ring> ring,
-        Supplier<RingStatus> status) {
+        Supplier<RingStatus> status,
+        Supplier<Set<NodeId>> up) {
 
     /** Throws the call's status if a request names another keyspace. */
     void checkName(String name) {

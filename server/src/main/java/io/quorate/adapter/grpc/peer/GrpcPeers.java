@@ -12,6 +12,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.swim.Verdict;
 import io.quorate.peer.v1.Hello;
 import io.quorate.replica.Arrivals;
 import io.quorate.replica.Belonging;
@@ -28,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -302,6 +305,24 @@ public final class GrpcPeers implements Outbox {
                 .flatMap(PeerLink::foundAt)
                 .map(there -> member.at(there.toString()))
                 .orElse(member);
+    }
+
+    /** The peers that seem to be up, with the addresses at which they answer. */
+    public SortedMap<NodeId, String> reachable() {
+        var found = new TreeMap<NodeId, String>();
+        links.forEach(
+                (peer, link) ->
+                        link.foundAt()
+                                .filter(_ -> directory.probes().on(peer) != Verdict.DEAD)
+                                .ifPresent(there -> found.put(peer, there.toString())));
+        return found;
+    }
+
+    /** This node, and the peers that seem to be up. */
+    public SortedSet<NodeId> up() {
+        var up = new TreeSet<>(reachable().keySet());
+        up.add(self.node());
+        return up;
     }
 
     /** The peers to which this node can send, ascending. */

@@ -47,6 +47,7 @@ public final class HandingOn implements ServerInterceptor {
                             KeyspacesGrpc.getCreateInNewGroupMethod(),
                             KeyspacesGrpc.getAlterMethod(),
                             KeyspacesGrpc.getDeleteMethod(),
+                            KeyspacesGrpc.getRecoverMethod(),
                             LeasesGrpc.getGrantMethod(),
                             LeasesGrpc.getKeepAliveMethod(),
                             LeasesGrpc.getKeepOnceMethod(),
@@ -66,6 +67,7 @@ public final class HandingOn implements ServerInterceptor {
                             ClusterGrpc.getReplaceMemberMethod(),
                             ClusterGrpc.getPromoteMembersMethod(),
                             ClusterGrpc.getUpdateMembersMethod(),
+                            ClusterGrpc.getCheckChangeMethod(),
                             ClusterGrpc.getSetWriteQuorumMethod(),
                             ClusterGrpc.getTransferLeadershipMethod())
                     .map(MethodDescriptor::getFullMethodName)

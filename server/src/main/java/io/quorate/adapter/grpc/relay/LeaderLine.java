@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.relay;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
@@ -12,6 +13,7 @@ import io.quorate.wire.Address;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -81,6 +83,12 @@ public final class LeaderLine {
                         .keepAliveTimeout(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
                         .build();
         return new Open(to.address(), new Way(to.id(), channel));
+    }
+
+    /** The same channel to any node, for a request of this node's own. */
+    public Optional<Channel> channelTo(NodeId node, String address) {
+        Member.Standing any = Member.Standing.LEARNER;
+        return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Way::channel);
     }
 
     /** Calls that are under way end by themselves. */

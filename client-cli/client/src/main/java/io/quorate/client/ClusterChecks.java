@@ -1,0 +1,87 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.CheckChangeRequest;
+import io.quorate.v1.CheckResponse;
+import io.quorate.v1.CheckStopRequest;
+import io.quorate.v1.ClusterGrpc;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Says what the methods of {@link ClusterChanges} would do to each keyspace, and changes nothing.
+ * The member that answers asks the others, so the client needs to reach only one. A future fails
+ * only with a {@link KvException}: as the change would if it is invalid, and with {@code
+ * UNSUPPORTED} at a member of a release without checks.
+ */
+public final class ClusterChecks {
+
+    private final KvClient client;
+
+    ClusterChecks(KvClient client) {
+        this.client = client.inGroup(Groups.FIRST);
+    }
+
+    /**
+     * Whether every keyspace would go on if these members stopped now, all together. This works
+     * without a majority too.
+     */
+    public CompletableFuture<CheckResult> stop(Collection<String> ids) {
+        var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
+        var method = ClusterGrpc.getCheckStopMethod();
+        return client.userFuture(
+                client.ask(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result));
+    }
+
+    /** Checks {@link ClusterChanges#addVoters}. */
+    public CompletableFuture<CheckResult> addVoters(Map<String, String> addresses) {
+        return check(change().setAdd(ClusterChanges.addition(addresses)));
+    }
+
+    /** Checks {@link ClusterChanges#addLearners}. */
+    public CompletableFuture<CheckResult> addLearners(Map<String, String> addresses) {
+        return check(change().setAdd(ClusterChanges.addition(addresses).setAsLearners(true)));
+    }
+
+    /** Checks {@link ClusterChanges#remove}. */
+    public CompletableFuture<CheckResult> remove(Collection<String> ids) {
+        return check(change().setRemove(ClusterChanges.removal(ids)));
+    }
+
+    /** Checks {@link ClusterChanges#replace}. */
+    public CompletableFuture<CheckResult> replace(String id, String newId, String address) {
+        return check(change().setReplace(ClusterChanges.replacement(id, newId, address)));
+    }
+
+    /** Checks {@link ClusterChanges#promote}. */
+    public CompletableFuture<CheckResult> promote(Collection<String> ids) {
+        return check(change().setPromote(ClusterChanges.promotion(ids)));
+    }
+
+    private static CheckChangeRequest.Builder change() {
+        return CheckChangeRequest.newBuilder();
+    }
+
+    private CompletableFuture<CheckResult> check(CheckChangeRequest.Builder request) {
+        var method = ClusterGrpc.getCheckChangeMethod();
+        return client.userFuture(
+                client.ask(CallKind.WAIT, method, request.build(), ClusterChecks::result));
+    }
+
+    private static CheckResult result(CheckResponse response) {
+        return new CheckResult(
+                Wire.header(response.getHeader()),
+                response.getImpactsList().stream()
+                        .map(
+                                one ->
+                                        new CheckResult.Impact(
+                                                one.getGroup(),
+                                                one.getKeyspace(),
+                                                one.getSafe(),
+                                                one.getReason()))
+                        .toList());
+    }
+}

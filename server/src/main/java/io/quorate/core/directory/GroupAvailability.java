@@ -1,0 +1,129 @@
+package io.quorate.core.directory;
+
+import static io.quorate.core.directory.Impact.among;
+import static io.quorate.core.directory.Impact.remark;
+import static io.quorate.core.directory.Impact.without;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+import io.quorate.core.engine.Target;
+import io.quorate.core.vote.Quorums;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What one consensus group has to work with. The measure is a quorum for an election, which is
+ * never smaller than one for a write: a group that cannot elect ends with its leader.
+ *
+ * @param voters at least one
+ * @param jointVoters the second set of voters while two decide together, else empty
+ * @param writeQuorum as in {@link Members}
+ * @param up the nodes that answer, and whose disks take writes
+ * @param caughtUp those of them that have what the group has committed
+ */
+public record GroupAvailability(
+        SortedSet<NodeId> voters,
+        SortedSet<NodeId> jointVoters,
+        int writeQuorum,
+        boolean hasLeader,
+        SortedSet<NodeId> up,
+        SortedSet<NodeId> caughtUp) {
+
+    /** Safe if the group keeps its quorums without some nodes. */
+    public Impact ofStop(Set<NodeId> stopped) {
+        if (Collections.disjoint(allVoters(), stopped)) return Impact.safe("is not concerned");
+        SortedSet<NodeId> left = without(caughtUp, stopped);
+        Optional<String> shortage = shortage(left);
+        if (shortage.isPresent()) return Impact.unsafe(shortage.get());
+        return hasLeader ? Impact.safe(count(voters, left)) : Impact.unsafe("has no leader yet");
+    }
+
+    /**
+     * Safe if the group has its quorums afterwards. A group that lacks them already must not block
+     * its own repair, so there a change is safe unless it takes away a voter that works.
+     *
+     * @param cluster group 1's members before the change
+     */
+    public Impact ofChange(Members cluster, Target target) {
+        SortedSet<NodeId> next = new TreeSet<>(target.voters().keySet());
+        SortedSet<NodeId> removed = among(without(cluster.ids(), target.ids()), allVoters());
+        if (!hasLeader && shortage(up).isPresent()) {
+            return new Impact(removed.isEmpty(), "cannot follow, because it " + noElection());
+        }
+        // Nobody gets a vote before it has caught up.
+        SortedSet<NodeId> ready = without(next, cluster.voters());
+        ready.addAll(without(up, allVoters()));
+        ready.addAll(caughtUp);
+        Optional<String> shortage = shortage(next, ready);
+        if (shortage.isEmpty()) return Impact.safe(count(next, ready));
+        boolean isNoWorse = shortage(caughtUp).isPresent() && among(removed, up).isEmpty();
+        return new Impact(isNoWorse, shortage.get());
+    }
+
+    /** Why the group may not have reached the cluster's members yet. */
+    public String whyBehind(Members cluster) {
+        if (!hasLeader) return shortage(up).isPresent() ? noElection() : "has no leader";
+        SortedSet<NodeId> newcomers = without(cluster.voters(), voters);
+        return shortage(cluster.voters(), up)
+                .orElseGet(
+                        () ->
+                                newcomers.isEmpty()
+                                        ? "is changing its members"
+                                        : "waits for "
+                                                + Impact.names(newcomers)
+                                                + " to catch up"
+                                                + remark("down", without(newcomers, up)));
+    }
+
+    private String noElection() {
+        return "has no leader, and needs "
+                + needed(voters)
+                + " of "
+                + voters.size()
+                + " voters to elect one"
+                + remark("down", without(allVoters(), up));
+    }
+
+    private SortedSet<NodeId> allVoters() {
+        var all = new TreeSet<>(voters);
+        all.addAll(jointVoters);
+        return all;
+    }
+
+    private Optional<String> shortage(Set<NodeId> ready) {
+        return shortage(voters, ready)
+                .or(() -> jointVoters.isEmpty() ? Optional.empty() : shortage(jointVoters, ready));
+    }
+
+    private Optional<String> shortage(Collection<NodeId> of, Set<NodeId> ready) {
+        if (among(of, ready).size() >= needed(of)) return Optional.empty();
+        SortedSet<NodeId> missing = without(of, ready);
+        return Optional.of(
+                count(of, ready)
+                        + remark("down or unable to write", without(missing, up))
+                        + remark("catching up", without(among(missing, up), caughtUp)));
+    }
+
+    private String count(Collection<NodeId> of, Set<NodeId> ready) {
+        int left = among(of, ready).size();
+        return "would have " + left + " of " + of.size() + " voters, and needs " + needed(of);
+    }
+
+    private int needed(Collection<NodeId> of) {
+        Members plain = Members.withoutAddresses(of, List.of());
+        Membership quorums =
+                Quorums.of(new Members(plain.phase(), plain.members(), List.of(), writeQuorum));
+        var some = new TreeSet<NodeId>();
+        for (NodeId voter : of) {
+            if (!quorums.isQuorum(Membership.Purpose.ELECT, some)) some.add(voter);
+        }
+        return some.size();
+    }
+}

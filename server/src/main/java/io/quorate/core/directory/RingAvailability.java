@@ -1,0 +1,101 @@
+package io.quorate.core.directory;
+
+import static io.quorate.core.directory.Impact.among;
+import static io.quorate.core.directory.Impact.names;
+import static io.quorate.core.directory.Impact.remark;
+import static io.quorate.core.directory.Impact.without;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Target;
+import io.quorate.core.placement.Zones;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+
+/**
+ * What one ring has to work with. The measure is the keyspace's own R and W.
+ *
+ * @param up the nodes that answer, and whose disks take writes
+ * @param serving those of them that count toward R and W
+ */
+public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId> serving) {
+
+    /** Safe if R and W replicas serve without some nodes, and none of those still hands over. */
+    public Impact ofStop(Set<NodeId> stopped) {
+        if (Collections.disjoint(ring.holders(), stopped)) return Impact.safe("is not concerned");
+        SortedSet<NodeId> leavers = among(among(ring.at(Ring.Stage.LEAVING), stopped), up);
+        if (!leavers.isEmpty())
+            return Impact.unsafe("still takes keys over from " + names(leavers));
+        int left = without(among(ring.replicas(), serving), stopped).size();
+        if (left >= needed()) return Impact.safe(count(left));
+        SortedSet<NodeId> others = without(ring.replicas(), stopped);
+        return Impact.unsafe(
+                count(left)
+                        + remark("down or unable to write", without(others, up))
+                        + remark("joining", without(among(others, up), serving)));
+    }
+
+    /**
+     * Safe if R and W replicas serve once the newcomers have joined. A ring that has too few
+     * already must not block its own repair, so there a change is safe unless it leaves fewer.
+     *
+     * @param cluster group 1's members before the change
+     */
+    public Impact ofChange(Members cluster, Target target, Zones zones) {
+        Set<NodeId> voters = target.voters().keySet();
+        // Nobody becomes a voter before it has caught up.
+        SortedSet<NodeId> present = without(voters, cluster.voters());
+        present.addAll(up);
+        Ring next = ring.after(new RingChange.Follow(), voters, zones);
+        int after = servingInTheEnd(next, present);
+        if (after >= needed()) return Impact.safe(count(after) + costs(next));
+        Ring unchanged = ring.after(new RingChange.Follow(), cluster.nextVoters(), zones);
+        SortedSet<NodeId> absent = without(next.holders(), present);
+        boolean hasNewcomers = !serving.containsAll(among(next.replicas(), present));
+        return new Impact(
+                after >= servingInTheEnd(unchanged, present),
+                count(after)
+                        + remark(hasNewcomers ? "no replica can join without" : "down", absent)
+                        + (voters.size() < needed() ? "; too few voters would be left" : ""));
+    }
+
+    /** A newcomer needs every other replica, and every leaver unless some holder has the data. */
+    private int servingInTheEnd(Ring next, Set<NodeId> present) {
+        boolean canJoin =
+                present.containsAll(next.replicas())
+                        && (!serving.isEmpty() || present.containsAll(next.holders()));
+        return canJoin ? next.replicas().size() : among(next.replicas(), serving).size();
+    }
+
+    private String costs(Ring next) {
+        SortedSet<NodeId> newcomers = without(next.replicas(), serving);
+        SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
+        boolean pauses = next.replicas().size() - newcomers.size() < needed();
+        List<NodeId> none = List.of();
+        Collection<NodeId> lost = silent.size() >= ring.settings().w() ? silent : none;
+        return remark("it pauses until these have joined", pauses ? newcomers : none)
+                + remark("it loses the writes that only these have", lost);
+    }
+
+    private int needed() {
+        return Math.max(ring.settings().r(), ring.settings().w());
+    }
+
+    private String count(int replicas) {
+        String quorums = " for R=" + ring.settings().r() + " W=" + ring.settings().w();
+        int copies = ring.settings().copies();
+        return "would have "
+                + replicas
+                + " of "
+                + copies
+                + " replicas, and needs "
+                + needed()
+                + quorums;
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.cli.Kvctl;
+import io.quorate.cli.Streams;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** An operator stops and removes members of three whole nodes, with the address of one. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class MemberChecksTest {
+
+    private record Ran(int code, String text) {}
+
+    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+    private final Map<String, KvdConfig> configs = new TreeMap<>();
+    private final Map<String, Node> nodes = new TreeMap<>();
+    private String entrance = "n1";
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws CannotStart {
+        for (List<String> flags : NodeFlags.ofThree(directory)) {
+            var config = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+            configs.put(config.id().name(), config);
+            nodes.put(config.id().name(), Node.start(config, fatal::add));
+        }
+        until("keyspace create orders --group new --engine paxos", 0, "orders");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(Node::close);
+        assertEquals(List.of(), fatal);
+    }
+
+    @Test
+    void stopsAndRemovalsAreJudgedAgainstEveryKeyspace() throws CannotStart {
+        expect("keyspace create strict --replication quorum --w 3", 0, "W=3");
+        expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
+        expect("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");
+        expect("member can-stop n9", 1, "n9");
+
+        nodes.remove("n3").close();
+        expect("member can-stop n2 --except strict", 1, "needs 2; down or unable to write: n3");
+        nodes.put("n3", Node.start(configs.get("n3"), fatal::add));
+        expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
+
+        until("member remove n3 --dry-run", 1, "too few voters would be left");
+        expect("member remove n3", 1, "the keyspace strict would have 2 of 3 replicas");
+        expect("member replace n3 n4=127.0.0.1:1 --dry-run", 0, "The change is safe.");
+        expect("member remove n9 --dry-run", 1, "n9");
+        expect("member list -o json", 0, "\"removed\":[]");
+        expect("member remove n3 --force --wait", 0, "done");
+    }
+
+    @Test
+    void aRingSaysWhomItWaitsForUntilTheOperatorGivesThatReplicaUp() {
+        String created = expect("keyspace create carts --replication quorum --copies 1", 0, "on n");
+        String holder = created.strip().substring(created.strip().length() - 2);
+        expect("put --keyspace carts anna milk", 0, holder);
+        expect("keyspace recover carts --accept-data-loss", 0, "waits for no removed replica");
+        expect("keyspace recover orders", 1, "no quorum keyspace");
+        entrance = holder.equals("n1") ? "n2" : "n1";
+        nodes.remove(holder).close();
+        expect("member remove " + holder, 0, "removed");
+
+        until("keyspace describe carts", 0, "waits for: " + holder);
+        until("keyspace recover carts", 1, "This would give up " + holder);
+        expect("keyspace describe carts", 0, "waits for: " + holder);
+        expect("keyspace recover carts --accept-data-loss", 0, "Gave up " + holder);
+        expect("get --keyspace carts anna", 1, "");
+        expect("put --keyspace carts anna tea", 0, "stored");
+    }
+
+    private String expect(String line, int code, String words) {
+        Ran ran = kvctl(line);
+        assertTrue(ran.code() == code && ran.text().contains(words), () -> line + ": " + ran);
+        return ran.text();
+    }
+
+    private void until(String line, int code, String words) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        for (Ran ran = kvctl(line);
+                ran.code() != code || !ran.text().contains(words);
+                ran = kvctl(line)) {
+            assertTrue(System.nanoTime() - deadline < 0, line + ": " + ran);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+    }
+
+    private Ran kvctl(String line) {
+        var out = new ByteArrayOutputStream();
+        var err = new StringWriter();
+        String address = configs.get(entrance).addresses().clientListen().toString();
+        var streams =
+                new Streams(
+                        InputStream.nullInputStream(),
+                        out,
+                        new PrintWriter(err),
+                        false,
+                        false,
+                        false,
+                        Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s"));
+        int code = Kvctl.run(line.split(" "), streams);
+        return new Ran(code, out.toString(StandardCharsets.UTF_8) + err);
+    }
+}
