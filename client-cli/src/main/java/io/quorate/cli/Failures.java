@@ -236,7 +236,8 @@ final class Failures {
                     "Check --endpoints, and the addresses that the members announce (kvd"
                             + " --advertise-client)";
             case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
-            case SIBLINGS_FULL, CONFLICT -> "Merge the values with 'kvctl resolve'";
+            case SIBLINGS_FULL, CONFLICT ->
+                    "Merge the values with 'kvctl resolve --keyspace NAME KEY VALUE'";
             case CANCELLED -> "Run the command again if you still want it";
         };
     }

@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 
 @Command(
         name = "get",
@@ -106,9 +107,20 @@ final class GetCommand extends KvCommand {
         streams.flush();
         streams.err()
                 .printf(
-                        "kvctl get: the key '%s' has %d values. Merge them with 'kvctl"
-                                + " resolve --seen %s'.%n",
-                        name, found.values().size(), found.context());
+                        "kvctl get: the key '%s' has %d values. Merge them with '%s'.%n",
+                        name, found.values().size(), resolveCommand(key, found));
+    }
+
+    /** Complete but for the merged value, and for the cluster that this command has asked. */
+    private String resolveCommand(Bytes key, Siblings found) {
+        var words = new StringJoiner(" ").add("kvctl resolve --seen " + found.context());
+        if (isGiven("--context"))
+            words.add("--context " + Text.word(bytes(globals().context().orElseThrow())));
+        if (isGiven("--endpoints"))
+            words.add("--endpoints " + Text.word(bytes(String.join(",", globals().endpoints()))));
+        words.add("--keyspace " + Text.word(bytes(globals().keyspace())));
+        if (Text.escaped(key).startsWith("-")) words.add("--");
+        return words.add(Text.word(key)).add("VALUE").toString();
     }
 
     private boolean isSeveral() {

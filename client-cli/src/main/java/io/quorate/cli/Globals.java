@@ -223,6 +223,10 @@ final class Globals {
         return format == Format.json;
     }
 
+    Optional<String> context() {
+        return context;
+    }
+
     /** Empty if none is named. */
     String keyspace() {
         return keyspace;

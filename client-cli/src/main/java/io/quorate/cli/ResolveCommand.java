@@ -4,7 +4,9 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Header;
 import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.QuorumOptions;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,10 +51,25 @@ final class ResolveCommand extends KvCommand {
     int run(Kv store, Streams streams) throws IOException {
         if (seen.context().isPresent()) refuse("with --seen", "--r", "--repair");
         Bytes merged = PutCommand.value(value, streams);
-        KeyContext replaced = seen.context().orElseGet(() -> store.siblings(bytes(key)).context());
-        Header stored = store.put(bytes(key), merged, replaced).header();
+        Header stored =
+                seen.context()
+                        .map(replaced -> store.put(bytes(key), merged, replaced).header())
+                        .orElseGet(() -> replaceAll(store, merged));
         String json = new Json().object().header(stored).end().toString();
         streams.line(wantsJson() ? json : "stored" + Receipt.ofWrite(stored));
         return ExitCode.DONE;
+    }
+
+    /** Other writers may fill the key between the read and the write. Then it reads again. */
+    private Header replaceAll(Kv store, Bytes merged) {
+        long end = System.nanoTime() + globals().timeout().toNanos();
+        while (true) {
+            KeyContext replaced = store.siblings(bytes(key)).context();
+            try {
+                return store.put(bytes(key), merged, replaced).header();
+            } catch (NotDoneException why) {
+                if (why.reason() != Reason.SIBLINGS_FULL || System.nanoTime() - end >= 0) throw why;
+            }
+        }
     }
 }

@@ -18,6 +18,14 @@ final class Text {
         return bytes.text().map(Text::escapedText).orElseGet(() -> escapedBytes(bytes));
     }
 
+    /** Bytes as one word of a command line, for bash and for 'kvctl shell'. */
+    static String word(Bytes bytes) {
+        String text = escaped(bytes);
+        if (text.matches("[\\w./:,=+-]+")) return text;
+        if (text.matches("[^\"$`!\\\\]*")) return '"' + text + '"';
+        return "$'" + text.replace("'", "\\x27") + "'";
+    }
+
     private static String escapedText(String text) {
         var line = new StringBuilder(text.length());
         text.codePoints()

@@ -8,9 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.cli.Kvctl;
 import io.quorate.cli.Streams;
@@ -35,11 +43,13 @@ import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.wire.GroupHeader;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,10 +59,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.InputStream;
+import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +146,81 @@ final class RingCallsTest {
         assertEquals(KEY, at(Consistency.EVENTUAL).get(KEY).kv().orElseThrow().value());
         assertTrue(carts.delete(KEY).deleted());
         assertFalse(carts.delete(KEY).deleted());
+    }
+
+    @Test
+    void aDeleteThatArrivesLateRemovesNoLaterWrite() {
+        List<DeleteRequest> sent = new CopyOnWriteArrayList<>();
+        carts.put(KEY, A);
+        try (var overheard =
+                KvClient.builder()
+                        .endpoints(List.of(address))
+                        .options(carts.options())
+                        .interceptors(recording(sent))
+                        .build()) {
+            assertTrue(overheard.delete(KEY).deleted());
+        }
+        var group = new Metadata();
+        GroupHeader.addTo(group, carts.put(KEY, B).header().group());
+        ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
+        try {
+            var late =
+                    KvGrpc.newBlockingStub(channel)
+                            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(group));
+            assertFalse(sent.isEmpty());
+            for (DeleteRequest request : sent) assertEquals(0, late.delete(request).getDeleted());
+        } finally {
+            channel.shutdownNow();
+        }
+        assertEquals(List.of(B), carts.siblings(KEY).values());
+    }
+
+    /** Notes the deletes that are meant for a ring. */
+    private static ClientInterceptor recording(List<DeleteRequest> sent) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                    @Override
+                    public void sendMessage(Q request) {
+                        if (request instanceof DeleteRequest delete
+                                && delete.getContext().hasQuorum()) sent.add(delete);
+                        super.sendMessage(request);
+                    }
+                };
+            }
+        };
+    }
+
+    @Test
+    void theHintForSiblingsIsACommandThatMergesThem() {
+        Bytes key = Bytes.utf8("-anna's $cart");
+        carts.put(key, A);
+        carts.put(key, B);
+        var said = new StringWriter();
+        String[] get = {
+            "get", "--endpoints", address, "--keyspace", "carts", "--", "-anna's $cart"
+        };
+        assertEquals(10, Kvctl.run(get, streams("", said, Map.of("KVCTL_TIMEOUT", "60s"))));
+        String hint =
+                said.toString().replaceFirst("(?s).*Merge them with 'kvctl (.*)'\\.\\s*", "$1\n");
+        var shell = streams(hint, said, Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s"));
+        assertEquals(0, Kvctl.run(new String[] {"shell"}, shell), said::toString);
+        assertTrue(hint.contains("--endpoints " + address), hint);
+        assertEquals(List.of(Bytes.utf8("VALUE")), carts.siblings(key).values());
+    }
+
+    private static Streams streams(
+            String input, StringWriter said, Map<String, String> environment) {
+        return new Streams(
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                OutputStream.nullOutputStream(),
+                new PrintWriter(said),
+                false,
+                false,
+                false,
+                environment);
     }
 
     @Test
@@ -365,14 +451,7 @@ final class RingCallsTest {
                         "watch --coalesce k")) {
             var said = new StringWriter();
             var streams =
-                    new Streams(
-                            InputStream.nullInputStream(),
-                            OutputStream.nullOutputStream(),
-                            new PrintWriter(said),
-                            false,
-                            false,
-                            false,
-                            Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s"));
+                    streams("", said, Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s"));
             assertEquals(
                     1, Kvctl.run(("--keyspace carts " + line).split(" "), streams), line + said);
             assertTrue(said.toString().contains("use a consensus keyspace"), line + said);

@@ -37,6 +37,7 @@ final class Coordinating {
 
     private final Site site;
     private final Writing writing;
+    private final Lives lives;
     private final Spreading spreading;
     private final Comparing comparing;
     private final Shutdown shutdown;
@@ -51,11 +52,13 @@ final class Coordinating {
     Coordinating(
             Site site,
             Writing writing,
+            Lives lives,
             Spreading spreading,
             Comparing comparing,
             Shutdown shutdown) {
         this.site = site;
         this.writing = writing;
+        this.lives = lives;
         this.spreading = spreading;
         this.comparing = comparing;
         this.shutdown = shutdown;
@@ -151,17 +154,16 @@ final class Coordinating {
                         one.errand.nanosLeft(site.agenda) / 2,
                         DISK_WAIT_NANOS_MIN,
                         DISK_WAIT_NANOS_MAX),
-                () -> {
-                    if (isLifeForced(unforced.element()) && isLifeForced(one))
-                        spreadUpTo(one, List.of());
-                });
+                () -> spreadUnforced(one));
     }
 
-    /**
-     * Whether a restart would begin a later life than this write's, and so not give its dot again.
-     */
-    private boolean isLifeForced(Unforced one) {
-        return site.draft.shown().clock().seen().meets(Dots.of(one.written.dot()).gapless());
+    private void spreadUnforced(Unforced one) {
+        if (lives.outlastsACrash(unforced.element().written.dot())
+                && lives.outlastsACrash(one.written.dot())) {
+            spreadUpTo(one, List.of());
+        } else if (one.errand.nanosLeft(site.agenda) > 0) {
+            one.slowDisk.set(DISK_WAIT_NANOS_MIN, () -> spreadUnforced(one));
+        }
     }
 
     /** Earlier writes go first, because a row's context covers their dots. */

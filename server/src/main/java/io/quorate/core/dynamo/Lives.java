@@ -38,6 +38,19 @@ final class Lives {
         return Optional.of(given.isEmpty() ? Dot.first(site.seat(), life) : given.last().next());
     }
 
+    /**
+     * Whether a restart would begin a later life than that of a dot, and so not give it again: the
+     * disk has a dot of that life, or its second is over.
+     */
+    boolean outlastsACrash(Dot dot) {
+        return byClock() > dot.life()
+                || site.draft.shown().clock().seen().meets(Dots.of(dot).gapless());
+    }
+
+    private long byClock() {
+        return Math.clamp(site.wallMillis() / 1_000 - FIRST_SECOND, 1, BY_CLOCK_MAX);
+    }
+
     void gave(Dot dot) {
         given = given.with(dot);
     }
@@ -49,8 +62,7 @@ final class Lives {
         Dots current = own.without(Dots.before(site.seat(), life));
         if (life > 0 && clock.seen().within(current).equals(given)) return;
         Dots known = clock.seen().with(clock.strays()).with(given).within(own);
-        long byClock = Math.clamp(site.wallMillis() / 1_000 - FIRST_SECOND, 1, BY_CLOCK_MAX);
-        life = Math.max(byClock, known.isEmpty() ? life : known.last().life() + 1);
+        life = Math.max(byClock(), known.isEmpty() ? life : known.last().life() + 1);
         given = Dots.NONE;
     }
 }

@@ -64,7 +64,12 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         calls = new Calls(site, reading, forwarding);
         coordinating =
                 new Coordinating(
-                        site, new Writing(site, merging, lives), spreading, comparing, shutdown);
+                        site,
+                        new Writing(site, merging, lives),
+                        lives,
+                        spreading,
+                        comparing,
+                        shutdown);
         pulling = new Pulling(site, merging, comparing);
         joining = new Joining(site, merging, comparing);
         scrubbing = new Scrubbing(site, merging, joining, comparing);

@@ -160,7 +160,7 @@ final class CausalOracle implements RingWatcher {
                         TrueWrite write = byDot.get(sibling.dot());
                         write.isForced = true;
                         write.unforcedAt =
-                                write.unforcedAt.filter(coordinator -> coordinator != node);
+                                write.unforcedAt.filter(coordinator -> !coordinator.equals(node));
                         superseded.or(write.past);
                     }
                 });

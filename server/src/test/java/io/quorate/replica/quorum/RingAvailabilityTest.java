@@ -40,6 +40,30 @@ class RingAvailabilityTest extends RingScene {
     }
 
     @Test
+    void theFirstWriteOfALifeIsDoneByTheOthersToo() {
+        time.pass(1_000);
+        a.isJournalStalled = true;
+        put(a, 2, "milk");
+        a.restart();
+        a.mend();
+        time.pass(10);
+        put(a, 3, "tea");
+        assertAllComeTo("milk", "tea");
+    }
+
+    @Test
+    void noDotLeavesThatARestartInTheSameSecondWouldGiveAgain() {
+        a.isJournalStalled = true;
+        a.call(write(2, CART, "milk", BLIND), _ -> {});
+        time.pass(600);
+        a.restart();
+        a.mend();
+        time.pass(10);
+        put(a, 3, "tea");
+        assertAllComeTo("tea");
+    }
+
+    @Test
     void aSlowDiskStillCountsOnceItHasTheWrite() {
         put(a, 3, "milk");
         a.isJournalStalled = true;

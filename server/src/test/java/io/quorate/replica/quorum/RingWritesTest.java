@@ -20,6 +20,7 @@ import io.quorate.replica.Arrival;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,10 @@ class RingWritesTest extends RingScene {
     @Test
     void aWriteIsNeitherSentNorShownBeforeItIsForced() {
         a.isJournalStalled = true;
-        assertInstanceOf(Reply.Unknown.class, tryPut(a, 1, "milk"));
+        List<Reply> replies = new ArrayList<>();
+        a.call(write(1, CART, "milk", BLIND), replies::add);
+        time.pass(300);
+        assertEquals(List.of(), replies);
         assertEquals(List.of(), get(a, 3));
         a.restart();
         a.mend();
@@ -152,7 +156,8 @@ class RingWritesTest extends RingScene {
             for (RingNode at : List.of(a, cluster.nodes.getLast())) {
                 long begun = time.millis();
                 assertRefused(Reply.Reason.BEHIND, call(at, call));
-                assertEquals(40, time.millis() - begun, 10);
+                long took = time.millis() - begun;
+                assertTrue(took >= 30 && took <= 50, () -> "it took " + took + " ms");
             }
         }
     }
