@@ -243,6 +243,8 @@ final class GroupLog {
     /** The log begins anew after an index. All entries that were held are dropped. */
     void rebase(long index) {
         truncateSuffix(0);
+        // After a hole, even committed entries may not follow the state. Others may replace them.
+        committed = Math.min(committed, index);
         released = Math.max(released, index);
     }
 

@@ -60,4 +60,12 @@ class GroupLogTest {
         assertEquals(10, log.lastIndex());
         assertEquals(0, segment.extents);
     }
+
+    @Test
+    void aLogThatBeginsAnewHasCommittedNothingBeyondItsBase() {
+        var rebased = new GroupLog(Optional.empty());
+        rebased.committed(22);
+        rebased.rebase(20);
+        assertEquals(20, rebased.acceptances().learned());
+    }
 }
