@@ -1,7 +1,9 @@
 package io.quorate.core.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Route;
@@ -9,6 +11,7 @@ import io.quorate.core.command.Usage;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 
 import org.junit.jupiter.api.Test;
 
@@ -56,5 +59,17 @@ final class DirectoryTest {
         assertEquals(
                 List.of(1L, 1L, 2L),
                 List.of(made.edition(), made.without(8).edition(), made.without(7).edition()));
+    }
+
+    @Test
+    void aDirectoryIsFullWithoutANumberForAnotherGroup() {
+        assertTrue(
+                new Directory(1, new GroupId(Integer.MAX_VALUE), List.of(), Zones.NONE).isFull());
+    }
+
+    /** Releases without zones must be able to read it. */
+    @Test
+    void aDirectoryWithoutZonesEndsWithItsHomes() {
+        assertEquals(Bytes.wrap(new byte[] {0, 1, 0}), Directory.EMPTY.encode());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.core.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Promise;
@@ -251,5 +252,40 @@ class LeaseTest {
                         "abandoned",
                         "refuse read 1 NotLeader"),
                 n1.reads(1));
+    }
+
+    private static boolean readsAtOnce(Servers n1, int ticket) {
+        return n1.reads(ticket).contains("serve read " + ticket + " at 1");
+    }
+
+    @Test
+    void aRoundThatHasNotBegunPromisesNothing() {
+        var n1 = leader();
+        n1.receives(2, promise(1 + 64));
+        assertFalse(readsAtOnce(n1, 1));
+    }
+
+    /** The leader remembers the beginnings of 64 rounds. */
+    @Test
+    void aRoundWhoseBeginningIsForgottenPromisesNothing() {
+        for (long late : List.of(0L, 1L)) {
+            var n1 = leader();
+            for (int read = 1; read < 64 + late; read++) {
+                n1.reads(read);
+                n1.receives(2, answer(read + 1L, 0));
+            }
+            n1.receives(2, promise(late));
+            assertFalse(readsAtOnce(n1, 100));
+        }
+    }
+
+    @Test
+    void aLeaderWithoutLeasesCountsOnNoPromise() {
+        var n1 = Servers.with(RaftConfig.defaults(), 1).elected();
+        n1.receives(2, answer(0, 0));
+        n1.applied(1);
+        n1.reads(1);
+        n1.receives(2, promise(1));
+        assertFalse(readsAtOnce(n1, 2));
     }
 }

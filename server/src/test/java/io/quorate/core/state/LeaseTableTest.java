@@ -3,6 +3,7 @@ package io.quorate.core.state;
 import static io.quorate.core.state.PastVersions.getAt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 class LeaseTableTest {
 
@@ -261,5 +263,37 @@ class LeaseTableTest {
             for (; rows.isValid(); rows.next()) count++;
         }
         return count;
+    }
+
+    @Test
+    void isRefusedBeyondTheLimit() {
+        applyAll(
+                IntStream.rangeClosed(1, Limits.LEASES_MAX)
+                        .mapToObj(id -> new Command.GrantLease(id, TTL))
+                        .toArray(Command[]::new));
+        assertEquals(
+                new Outcome.Refused(new Objection.TooManyLeases(Limits.LEASES_MAX)),
+                apply(new Command.GrantLease(0, TTL)));
+    }
+
+    @Test
+    void removesAKeyOnceThatTheSameBatchAttachedAgain() {
+        long lease = grant();
+        apply(put("a", lease));
+        assertEquals(
+                new Outcome.Deleted(4, 1),
+                apply(put("a", 0), put("a", lease), new Command.RevokeLease(lease)));
+    }
+
+    @Test
+    void isNotListedWhileItsKeysAreRemovedInPieces() {
+        long lease = grant();
+        applyAll(
+                IntStream.range(0, 30_000)
+                        .mapToObj(key -> put("k" + key, lease))
+                        .toArray(Command[]::new));
+        apply(new Command.RevokeLease(lease));
+        assertFalse(keys().isEmpty());
+        assertEquals(List.of(), machine.leases());
     }
 }
