@@ -2,7 +2,6 @@ package io.quorate.boot;
 
 import io.quorate.adapter.file.FileDisk;
 import io.quorate.adapter.file.FileStates;
-import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
@@ -31,7 +30,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,23 +49,24 @@ final class Restoration {
     /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
     private static final Bytes MADE_OF_IT = Bytes.utf8("revisions and ids begin anew");
 
+    /** Opens the states of a group on the new node's disk. */
+    interface Shelves {
+        StateShelf open(GroupId group, StateKind kind) throws IOException;
+    }
+
     private final NodeId self;
-    private final Path dataDir;
-    private final JournalLimits journalLimits;
-    private final RocksLimits storeLimits;
     private final SavedState saved;
     private final long clusterId;
+    private final Shelves shelves;
 
     /** Where the log of each group begins. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
-    private Restoration(KvdConfig config, SavedState saved, long clusterId) {
-        this.self = config.id();
-        this.dataDir = config.node().dataDir();
-        this.journalLimits = Storage.journalLimits(config);
-        this.storeLimits = Storage.storeLimits(config);
+    Restoration(NodeId self, SavedState saved, long clusterId, Shelves shelves) {
+        this.self = self;
         this.saved = saved;
         this.clusterId = clusterId;
+        this.shelves = shelves;
     }
 
     /**
@@ -88,7 +87,7 @@ final class Restoration {
                     clusterId,
                     config.consensus().engine(),
                     beginning,
-                    new Restoration(config, saved, clusterId)::fill);
+                    (journal, store) -> fill(config, saved, clusterId, journal, store));
         } catch (SavedState.NotSound | DataDirectoryRefused refused) {
             throw new CannotStart(refused.getMessage(), refused);
         } catch (IOException failed) {
@@ -120,9 +119,26 @@ final class Restoration {
         return ByteBuffer.wrap(hash.take().toArray()).getLong();
     }
 
-    private void fill(Path journal, Path store) throws IOException {
-        try (StateShelf shelf = shelf(store, StateKind.KEY_VALUE)) {
-            KeyValueMachine first = restoreState(saved, saved.first(), clusterId, shelf);
+    private static void fill(
+            KvdConfig config, SavedState saved, long clusterId, Path journal, Path store)
+            throws IOException {
+        Path dataDir = config.node().dataDir();
+        Shelves shelves =
+                (group, kind) -> {
+                    Path states = group.isFirst() ? store : Roster.states(dataDir, group);
+                    var stores = new RocksStores(states, Storage.storeLimits(config));
+                    return StateShelf.open(FileStates.open(states), stores, kind);
+                };
+        var restoration = new Restoration(config.id(), saved, clusterId, shelves);
+        Roster roster = restoration.restoreStates();
+        if (!roster.directory().homes().isEmpty()) roster.write(dataDir);
+        restoration.beginJournal(FileDisk.open(journal), Storage.journalLimits(config));
+    }
+
+    /** Restores the states of all groups and rings. Returns what the node has to hold. */
+    Roster restoreStates() throws IOException {
+        try (StateShelf shelf = shelves.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
+            KeyValueMachine first = restoreState(saved.first(), shelf);
             List<Home> homes = first.directory().homes();
             saved.requireAll(homes);
             for (Home home : homes) {
@@ -133,29 +149,20 @@ final class Restoration {
             }
             saved.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
-            if (!homes.isEmpty()) new Roster(first.directory(), first.epoch()).write(dataDir);
+            return new Roster(first.directory(), first.epoch());
         }
-        try {
-            beginJournal(FileDisk.open(journal), journalLimits, bases);
-        } catch (JournalDamaged | JournalNewer impossible) {
-            throw new IOException("the new journal: " + impossible.getMessage());
-        }
-    }
-
-    private StateShelf shelf(Path states, StateKind kind) throws IOException {
-        return StateShelf.open(FileStates.open(states), new RocksStores(states, storeLimits), kind);
     }
 
     private void restore(Home home, Manifest part) throws IOException {
-        try (StateShelf shelf = shelf(Roster.states(dataDir, home.group()), StateKind.KEY_VALUE)) {
-            bases.put(home.group(), restoreState(saved, part, clusterId, shelf).applied());
+        try (StateShelf shelf = shelves.open(home.group(), StateKind.KEY_VALUE)) {
+            bases.put(home.group(), restoreState(part, shelf).applied());
         }
     }
 
     /** Each member gets the saved replica's rows. The new replicas then take new seats. */
     private void restoreRing(Home home, Manifest part) throws IOException {
         GroupId ring = home.group();
-        try (StateShelf shelf = shelf(Roster.states(dataDir, ring), StateKind.RING)) {
+        try (StateShelf shelf = shelves.open(ring, StateKind.RING)) {
             saved.putOn(shelf, part);
             if (!RingStore.restore(shelf.live(), home.ring().orElseThrow(), self) || !shelf.flush())
                 throw noRoom();
@@ -172,8 +179,7 @@ final class Restoration {
     }
 
     /** Restores the current part in a new epoch, without the members of the old cluster. */
-    static KeyValueMachine restoreState(
-            SavedState saved, Manifest part, long clusterId, StateShelf shelf) throws IOException {
+    private KeyValueMachine restoreState(Manifest part, StateShelf shelf) throws IOException {
         saved.putOn(shelf, part);
         var state = new KeyValueMachine(shelf.live(), 0);
         if (!state.beginEpoch(clusterId) || !shelf.flush()) throw noRoom();
@@ -188,14 +194,20 @@ final class Restoration {
      * Each group's log begins with the record that everything up to the state's last entry is in
      * the state.
      */
-    static void beginJournal(Disk disk, JournalLimits limits, Map<GroupId, LogId> bases)
-            throws IOException, JournalDamaged, JournalNewer {
+    void beginJournal(Disk disk, JournalLimits limits) throws IOException {
         try (Journal journal = Journal.open(disk, limits)) {
             journal.write(
                     bases.entrySet().stream()
                             .map(of -> begin(of.getKey(), of.getValue()))
                             .toList());
+        } catch (JournalDamaged | JournalNewer impossible) {
+            throw new IOException("the new journal: " + impossible.getMessage());
         }
+    }
+
+    /** Where the log of each restored group begins. */
+    SortedMap<GroupId, LogId> bases() {
+        return bases;
     }
 
     private static Append begin(GroupId group, LogId base) {

@@ -35,6 +35,14 @@ import java.util.TreeMap;
  */
 final class SoleSurvivor {
 
+    /** What the journal holds of one consensus group. */
+    record GroupLog(GroupId group, EngineKind engine, Recovered found) {
+
+        GroupLog {
+            found = asLog(engine, found);
+        }
+    }
+
     private SoleSurvivor() {}
 
     /**
@@ -77,21 +85,21 @@ final class SoleSurvivor {
             throws IOException, JournalDamaged, CannotStart {
         NodeId self = config.id();
         refuseUnfit(storage);
-        EngineKind engine = config.consensus().engine();
-        Recovered first = asLog(engine, storage.recovered());
-        Members alone = alone(self, members(first));
-        List<Append> appends = new ArrayList<>();
+        var first = new GroupLog(GroupId.FIRST, config.consensus().engine(), storage.recovered());
+        List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
-        goOnAlone(GroupId.FIRST, engine, first, alone).ifPresent(appends::add);
         for (Home home : storage.roster().directory().homes()) {
             if (!(home.route() instanceof Route.InGroup route)) continue;
-            Recovered found = asLog(route.engine(), recovered(config, storage, home, route));
-            if (!members(found).voters().contains(self)) notJoined.add(home.keyspace().name());
-            goOnAlone(home.group(), route.engine(), found, alone).ifPresent(appends::add);
+            var log =
+                    new GroupLog(
+                            home.group(), route.engine(), recovered(config, storage, home, route));
+            if (!members(log.found).voters().contains(self)) notJoined.add(home.keyspace().name());
+            logs.add(log);
         }
+        List<Append> appends = records(self, logs);
         if (appends.isEmpty()) return self + " is already the only member";
         storage.journal().write(appends);
-        LogId last = last(first);
+        LogId last = last(first.found);
         return self
                 + " is now the only member"
                 + (appends.size() > 1 ? " of " + appends.size() + " groups" : "")
@@ -103,6 +111,20 @@ final class SoleSurvivor {
                         ? ""
                         : ". It had no vote in " + notJoined + ", and may lack their keys")
                 + ". Start it as usual, then add new members under new names";
+    }
+
+    /**
+     * What makes a node the only member of its groups.
+     *
+     * @param logs that of group 1 first
+     */
+    static List<Append> records(NodeId self, List<GroupLog> logs) throws CannotStart {
+        Members alone = alone(self, members(logs.getFirst().found));
+        List<Append> appends = new ArrayList<>();
+        for (GroupLog log : logs) {
+            goOnAlone(log.group, log.engine, log.found, alone).ifPresent(appends::add);
+        }
+        return appends;
     }
 
     private static Recovered recovered(

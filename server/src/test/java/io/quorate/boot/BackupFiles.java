@@ -1,12 +1,12 @@
 package io.quorate.boot;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.replica.journal.Disk;
-import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalLimits;
-import io.quorate.replica.journal.JournalNewer;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.MemoryStates;
@@ -20,7 +20,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Writes backup files, and lets tests of other packages restore them to disks in memory. */
 public final class BackupFiles {
@@ -50,16 +52,23 @@ public final class BackupFiles {
      * @param parts each as {@link #saved} writes it; no bytes for a group that has ended
      */
     static byte[] ofGroups(long name, byte[]... parts) throws IOException {
+        SortedMap<GroupId, byte[]> byGroup = new TreeMap<>();
+        for (byte[] part : parts) byGroup.put(new GroupId(byGroup.size() + 1), part);
+        return ofGroups(name, byGroup);
+    }
+
+    /** The same for group 1 and any others. */
+    public static byte[] ofGroups(long name, SortedMap<GroupId, byte[]> parts) throws IOException {
         ByteBuffer contents =
-                ByteBuffer.allocate(16 + 4 * (parts.length - 1)).putLong(0).putLong(name);
-        for (int group = 2; group <= parts.length; group++) contents.putInt(group);
+                ByteBuffer.allocate(16 + 4 * (parts.size() - 1)).putLong(0).putLong(name);
+        parts.keySet().stream().skip(1).forEach(group -> contents.putInt(group.value()));
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.writeBytes("QUORATES");
         out.writeInt(2);
         int headBytes = out.size();
         seal(out, contents.array());
-        for (byte[] part : parts) {
+        for (byte[] part : parts.values()) {
             if (part.length == 0) seal(out, part);
             else out.write(part, headBytes, part.length - headBytes);
         }
@@ -72,16 +81,35 @@ public final class BackupFiles {
         out.write(ContentHash.of(Bytes.wrap(content)).toArray());
     }
 
-    /** Fills a node's disks as {@code kvd --restore-from} does. Returns the base of its log. */
-    public static LogId restore(
-            Bytes file, long clusterId, MemoryStates states, Disk journal, JournalLimits limits) {
+    /**
+     * What a node begins with.
+     *
+     * @param bases where the log of each group begins
+     */
+    public record Restored(Directory directory, SortedMap<GroupId, LogId> bases) {}
+
+    /** Fills a node's disks as {@code kvd --restore-from} does. */
+    public static Restored restore(
+            Bytes file,
+            NodeId node,
+            long clusterId,
+            Function<GroupId, MemoryStates> states,
+            Disk journal,
+            JournalLimits limits) {
         var content = new ByteArrayInputStream(file.toArray());
-        try (SavedState saved = SavedState.read(Path.of("backup"), content);
-                StateShelf shelf = StateShelf.open(states, states)) {
-            LogId base = Restoration.restoreState(saved, saved.first(), clusterId, shelf).applied();
-            Restoration.beginJournal(journal, limits, Map.of(GroupId.FIRST, base));
-            return base;
-        } catch (IOException | JournalDamaged | JournalNewer failed) {
+        try (SavedState saved = SavedState.read(Path.of("backup"), content)) {
+            var restoration =
+                    new Restoration(
+                            node,
+                            saved,
+                            clusterId,
+                            (group, kind) ->
+                                    StateShelf.open(
+                                            states.apply(group), states.apply(group), kind));
+            Directory directory = restoration.restoreStates().directory();
+            restoration.beginJournal(journal, limits);
+            return new Restored(directory, restoration.bases());
+        } catch (IOException failed) {
             throw new AssertionError("the restore fails", failed);
         }
     }

@@ -3,59 +3,128 @@ package io.quorate.simulation;
 import io.quorate.boot.BackupFiles;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.core.store.Store;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.MemoryStates;
+import io.quorate.replica.snapshot.StateKind;
 import io.quorate.replica.snapshot.StateShelf;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
- * The state of one node at one moment, in the file that {@code kvctl snapshot save} would write.
+ * The file that {@code kvctl snapshot save} would write. Each keyspace comes from any node that can
+ * give it, even from one that lags or is cut off.
  *
- * @param index the last entry that it contains
+ * @param edition of the saved directory
+ * @param indexes the last saved entry of each consensus group
+ * @param ringWrites the saved writes of each ring, by their numbers
  */
-record Backup(long index, Bytes file) {
+record Backup(
+        Bytes file, long edition, Map<GroupId, Long> indexes, Map<GroupId, BitSet> ringWrites) {
 
-    /** Saves the state of a node, even of one that lags or is cut off. Empty if it has none. */
-    static Optional<Backup> of(SimulatedHost host) {
-        if (!host.isUp() || host.storage().states(GroupId.FIRST).wasRotten())
-            return Optional.empty();
-        // A snapshot flushes its store. Taking it from a copy leaves the run as it is.
-        var aside = new MemoryStates(0);
-        try (StateShelf shelf = StateShelf.open(aside, aside)) {
-            ((MemoryStore) shelf.live())
-                    .copyFrom((MemoryStore) host.replica(GroupId.FIRST).orElseThrow().store());
-            Optional<Manifest> taken = shelf.take();
-            if (taken.isEmpty()) return Optional.empty();
-            Bytes file = Bytes.wrap(BackupFiles.saved(shelf, taken.get()));
-            return Optional.of(new Backup(taken.get().applied().index(), file));
+    /** Empty if a node that is asked has no sound state, or a run with groups has none now. */
+    static Optional<Backup> of(Groups groups, Cluster cluster, SplittableRandom random) {
+        try {
+            return save(groups, cluster, random);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
     }
 
-    /** Restores all first members, and then cuts their power. Returns the base of their logs. */
-    long restore(Cluster cluster, World world) {
+    private static Optional<Backup> save(Groups groups, Cluster cluster, SplittableRandom random)
+            throws IOException {
+        SimulatedHost first = cluster.anyHost(random);
+        if (!isSound(first, GroupId.FIRST)) return Optional.empty();
+        Directory directory = first.replica(GroupId.FIRST).orElseThrow().state().directory();
+        if (groups.first().world().swarm().hasGroups() && directory.homes().isEmpty())
+            return Optional.empty();
+        SortedMap<GroupId, SimulatedHost> sources = new TreeMap<>(Map.of(GroupId.FIRST, first));
+        for (Home home : directory.homes()) {
+            GroupId id = home.group();
+            Optional<SimulatedHost> source =
+                    cluster.shuffled(random).stream()
+                            .filter(
+                                    host ->
+                                            home.ring().isEmpty()
+                                                    ? isSound(host, id)
+                                                    : groups.ring(id).node(host).serves())
+                            .findFirst();
+            if (source.isEmpty()) return Optional.empty();
+            sources.put(id, source.get());
+        }
+        SortedMap<GroupId, byte[]> parts = new TreeMap<>();
+        Map<GroupId, Long> indexes = new TreeMap<>();
+        Map<GroupId, BitSet> ringWrites = new TreeMap<>();
+        for (var source : sources.entrySet()) {
+            GroupId id = source.getKey();
+            Optional<SimulatedReplica> replica = source.getValue().replica(id);
+            Optional<byte[]> part;
+            if (replica.isPresent()) {
+                part = part(replica.get().store(), StateKind.KEY_VALUE);
+                indexes.put(id, replica.get().state().applied().index());
+            } else {
+                SimulatedRing.Node node = groups.ring(id).node(source.getValue());
+                part = part(node.store(), StateKind.RING);
+                ringWrites.put(id, groups.ring(id).checks().writesIn(node));
+            }
+            if (part.isEmpty()) return Optional.empty();
+            parts.put(id, part.get());
+        }
+        byte[] file = parts.size() == 1 ? parts.get(GroupId.FIRST) : BackupFiles.ofGroups(1, parts);
+        return Optional.of(new Backup(Bytes.wrap(file), directory.edition(), indexes, ringWrites));
+    }
+
+    private static boolean isSound(SimulatedHost host, GroupId group) {
+        return host.isUp()
+                && host.replica(group).filter(its -> its.state().applied().index() > 0).isPresent()
+                && !host.storage().states(group).wasRotten();
+    }
+
+    /** A snapshot flushes its store. Taking it from a copy leaves the run as it is. */
+    private static Optional<byte[]> part(Store store, StateKind kind) throws IOException {
+        var aside = new MemoryStates(0);
+        try (StateShelf shelf = StateShelf.open(aside, aside, kind)) {
+            ((MemoryStore) shelf.live()).copyFrom((MemoryStore) store);
+            Optional<Manifest> taken = shelf.take();
+            return taken.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(BackupFiles.saved(shelf, taken.get()));
+        }
+    }
+
+    /** Restores all first members, and then cuts their power. Returns the bases of their logs. */
+    Map<GroupId, LogId> restore(Cluster cluster, World world) {
         long clusterId = world.randomness().of("cluster id").nextLong();
-        var bases = new TreeSet<LogId>();
+        Set<BackupFiles.Restored> all = new LinkedHashSet<>();
         for (SimulatedHost host : cluster.hosts()) {
             SimulatedStorage storage = host.storage();
-            bases.add(
+            BackupFiles.Restored restored =
                     BackupFiles.restore(
                             file,
+                            host.id(),
                             clusterId,
-                            storage.states(GroupId.FIRST).files(),
+                            group -> storage.states(group).files(),
                             storage.disk(),
-                            world.swarm().journal()));
+                            world.swarm().journal());
+            storage.store(restored.directory());
             storage.losePower();
+            all.add(restored);
         }
-        InvariantViolation.require(bases.size() == 1, "restored members begin at %s", bases);
-        return bases.first().index();
+        InvariantViolation.require(all.size() == 1, "restored members begin with %s", all);
+        return all.iterator().next().bases();
     }
 }

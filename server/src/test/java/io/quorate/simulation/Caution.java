@@ -20,7 +20,6 @@ final class Caution {
     private final Groups groups;
     private final List<SimulatedHost> hosts;
     private final Set<NodeId> leaving = new TreeSet<>();
-    private boolean wasAsked;
 
     Caution(Groups groups, List<SimulatedHost> hosts) {
         this.groups = groups;
@@ -29,14 +28,9 @@ final class Caution {
 
     /** The operator asks for a change, which may happen at any later time. */
     void asked(MembershipChange change) {
-        wasAsked = true;
+
         if (change instanceof MembershipChange.Remove(var ids)) leaving.addAll(ids);
         if (change instanceof MembershipChange.Replace replace) leaving.add(replace.old());
-    }
-
-    /** Whether all groups have the first members, and will keep them. */
-    boolean areMembersFixed() {
-        return !wasAsked;
     }
 
     boolean allows(Target now, Target next) {
@@ -49,15 +43,20 @@ final class Caution {
         Set<NodeId> doubtful = new TreeSet<>(nodes);
         doubtful.addAll(leaving);
         hosts.stream().filter(SimulatedHost::isLost).forEach(host -> doubtful.add(host.id()));
-        doubtful.removeIf(this::hasLeftAllGroups);
+        doubtful.removeIf(this::hasLeftConsensus);
         return doubtful.size() <= 1;
     }
 
-    /** Whether it is certain that no group waits for a node any more. */
+    /** Whether it is certain that no group or ring waits for a node any more. */
     boolean hasLeftAllGroups(NodeId node) {
-        return groups.first().memberships().isCommittedAsRemoved(node)
-                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node))
+        return hasLeftConsensus(node)
                 && groups.liveRings().stream()
                         .noneMatch(ring -> ring.checks().ring().holders().contains(node));
+    }
+
+    /** A ring must keep its data through any number of removals, as long as the nodes run. */
+    private boolean hasLeftConsensus(NodeId node) {
+        return groups.first().memberships().isCommittedAsRemoved(node)
+                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node));
     }
 }

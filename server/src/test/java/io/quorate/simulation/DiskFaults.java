@@ -67,7 +67,9 @@ final class DiskFaults {
 
     void stall() {
         world.saw(Situation.STALLED_DISK);
-        victim().storage().stall(world.nowNanos() + duration());
+        SimulatedStorage storage = victim().storage();
+        storage.hang();
+        healing.after(2 * duration(), storage::unhang);
     }
 
     void fail() {

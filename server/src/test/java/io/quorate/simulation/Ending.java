@@ -1,8 +1,6 @@
 package io.quorate.simulation;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.command.Route;
-import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 
@@ -12,12 +10,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * How every run ends. Where any number of disks may be lost, all that are left start again, and
  * whatever they still do must be right. Elsewhere, first a random majority is healed and every
  * other fault stays as it is for ever: the majority must make progress. Then all is healed: every
  * node must come to the same state, which is the history's, with every acknowledged write in it.
+ * Some runs end with a {@link Survival} instead.
  */
 final class Ending {
 
@@ -27,6 +27,8 @@ final class Ending {
     /** One run with groups of this many ends with a busy group beside quiet ones. */
     private static final int RUNS_A_TURNOVER = 4;
 
+    private static final int RUNS_A_SHRINKING = 3;
+    private static final int RUNS_A_SOLE_SURVIVOR = 10;
     private static final long REMOVAL_PAUSE_NANOS = 200_000_000;
 
     private final Groups groups;
@@ -53,7 +55,10 @@ final class Ending {
             host.replica(GroupId.FIRST).ifPresent(SimulatedReplica::forgetChanges);
         }
         switch (world.swarm().diskLosses()) {
-            case SURVIVABLE -> endAlive();
+            case SURVIVABLE -> {
+                if (random.nextInt(RUNS_A_SOLE_SURVIVOR) > 0) endAlive();
+                else new Survival(groups, cluster).run();
+            }
             case UNBOUNDED -> endRight();
         }
         for (SimulatedGroup group : groups.all()) {
@@ -97,17 +102,15 @@ final class Ending {
         new DivisionOperator(groups, cluster).start();
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
         settling(groups.first()).demandProgress("a healed majority");
-        if (cluster.caution().areMembersFixed()) {
-            for (SimulatedGroup group : groups.homes()) {
-                if (isKnownToAll(core, group)) settling(group).demandProgress("a healed majority");
-            }
+        for (SimulatedGroup group : groups.homes()) {
+            if (isKnownToAll(core, group)) settling(group).demandProgressOf(core);
         }
         for (SimulatedRing ring : groups.liveRings()) ending(ring).demandProgress(core);
         heal(List.copyOf(cluster.hosts()));
         world.event("all healed", Trace.NOBODY, 0, "");
         each(group -> settling(group).demandProgress("a healed cluster"));
         each(group -> patience.until("callers whose calls end", group::areCallersIdle));
-        if (world.swarm().hasGroups()) removeGoneMembers();
+        if (world.swarm().hasGroups()) shrink();
         patience.until("nodes that follow the directory", this::isDirectoryFollowed);
         each(this::demandMembers);
         for (SimulatedRing ring : groups.liveRings()) ending(ring).demandRest();
@@ -124,25 +127,34 @@ final class Ending {
     }
 
     /**
-     * The operator removes whoever has lost a disk, as the manual says, and asks until it is done.
+     * The operator removes whoever has lost a disk, as the manual says. Sometimes one more voter
+     * goes, so that a ring has fewer voters than copies.
      */
-    private void removeGoneMembers() {
+    private void shrink() {
         for (SimulatedHost host : cluster.hosts()) {
             host.replica(GroupId.FIRST).ifPresent(SimulatedReplica::takeChanges);
         }
-        patience.until("a cluster without its lost members", this::hasOnlyWholeMembers);
+        remove(id -> cluster.host(id).isGone());
+        if (groups.liveRings().isEmpty() || random.nextInt(RUNS_A_SHRINKING) > 0) return;
+        each(this::demandMembers);
+        List<NodeId> voters = List.copyOf(members().voters());
+        if (voters.size() > 2) remove(voters.get(random.nextInt(voters.size()))::equals);
     }
 
-    private boolean hasOnlyWholeMembers() {
-        var gone = new TreeSet<>(members().ids());
-        gone.removeIf(id -> !cluster.host(id).isGone());
-        if (gone.isEmpty()) return !members().isChanging();
-        if (world.nowNanos() >= nextRemovalNanos) {
-            nextRemovalNanos = world.nowNanos() + REMOVAL_PAUSE_NANOS;
-            world.saw(Situation.GONE_MEMBER_REMOVED);
-            new Operator(world, cluster, healing, random).remove(gone);
-        }
-        return false;
+    /** Asks until it is done. */
+    private void remove(Predicate<NodeId> goes) {
+        var operator = new Operator(world, cluster, healing, random);
+        patience.until(
+                "a removal",
+                () -> {
+                    var left = new TreeSet<>(members().ids());
+                    left.removeIf(goes.negate());
+                    if (!left.isEmpty() && world.nowNanos() >= nextRemovalNanos) {
+                        nextRemovalNanos = world.nowNanos() + REMOVAL_PAUSE_NANOS;
+                        operator.remove(left);
+                    }
+                    return left.isEmpty() && !members().isChanging();
+                });
     }
 
     /** As few as can decide, whatever becomes of a change of the membership that is under way. */
@@ -222,9 +234,7 @@ final class Ending {
         if (group == groups.first()) return;
         new Patience(group, cluster)
                 .until("the cluster's members", () -> hasFollowedTheMembers(group));
-        Home home = groups.directory().ever().get(group.id().value() - 2);
-        Set<NodeId> founders = ((Route.InGroup) home.route()).founders().ids();
-        if (founders.stream().anyMatch(group.memberships()::isCommittedAsRemoved))
+        if (!group.memberships().committedMembers().removed().isEmpty())
             world.saw(Situation.GROUP_FOLLOWED_A_REMOVAL);
     }
 }

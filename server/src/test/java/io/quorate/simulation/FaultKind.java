@@ -39,7 +39,7 @@ enum FaultKind {
     CUT_CLIENT_OFF(0.4, 300, 3_000),
     /** Forces take long. */
     SLOW_DISK(0.4, 400, 4_000),
-    /** Forces do not return for a while. */
+    /** No call to the disk returns for a while, or for good outside the healed majority. */
     STALL_DISK(0.4, 500, 5_000),
     /** A write or a force fails, and the process with it. */
     DISK_ERROR(0.3, 800, 6_000),

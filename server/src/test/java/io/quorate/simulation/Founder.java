@@ -5,10 +5,8 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
-import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.EngineKind;
@@ -16,16 +14,12 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Target;
 import io.quorate.core.placement.Zones;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Failure;
-import io.quorate.replica.Standing;
-import io.quorate.replica.WriteAnswer;
 
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** Makes and ends groups and rings while the faults last, and sends clients to most of them. */
-final class Founder implements WriteAnswer {
+final class Founder {
 
     private static final long LOOK_MEAN_NANOS = 150_000_000;
 
@@ -124,14 +118,8 @@ final class Founder implements WriteAnswer {
             ask(host, log, new Command.DeleteKeyspace(home.keyspace().id()));
     }
 
-    private void ask(SimulatedHost host, GroupId group, Command command) {
-        host.ask(group, new Arrival.Write(CommandCodec.encode(command), this));
-    }
-
     /** The next look finds in the true history what has happened. */
-    @Override
-    public void done(Outcome outcome, Standing standing) {}
-
-    @Override
-    public void failed(Failure failure) {}
+    private void ask(SimulatedHost host, GroupId group, Command command) {
+        host.propose(group, command, () -> {});
+    }
 }

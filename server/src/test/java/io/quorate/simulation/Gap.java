@@ -19,6 +19,9 @@ record Gap(long saved, long width) {
     /** How far the numbers of keyspaces jump. */
     static final int KEYSPACES = 1_000_000;
 
+    /** How far the numbers of groups jump. */
+    static final int GROUPS = 1_000;
+
     /** What an index or a revision would be without the jump. It can index an array. */
     static int dense(long number) {
         return Math.toIntExact(number % UNIT);

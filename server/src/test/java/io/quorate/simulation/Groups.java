@@ -3,10 +3,12 @@ package io.quorate.simulation;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The groups and rings of a run. Each exists from the moment at which any node applies its
@@ -15,14 +17,36 @@ import java.util.List;
 final class Groups {
 
     private final SimulatedGroup.Stage stage;
+    private final Members firstMembers;
     private final List<SimulatedGroup> all = new ArrayList<>();
     private final List<SimulatedRing> rings = new ArrayList<>();
 
     Groups(SimulatedGroup.Stage stage, Members first) {
         this.stage = stage;
+        firstMembers = first;
         all.add(
                 new SimulatedGroup(
                         stage, GroupId.FIRST, new Route.InGroup(stage.plan().engine(), first)));
+    }
+
+    /** Begins with the groups and rings of an earlier run, as far as its backup contains them. */
+    void restore(Groups old, Backup saved, Map<GroupId, LogId> bases, Cluster cluster) {
+        first().restore(
+                        old.first(),
+                        saved.indexes().get(GroupId.FIRST),
+                        bases.get(GroupId.FIRST).index());
+        first().welcomeBack(old.first(), saved.indexes().get(GroupId.FIRST), cluster);
+        directory().restore(old.directory(), saved.edition());
+        for (SimulatedGroup group : homes()) {
+            GroupId id = group.id();
+            group.restore(old.of(id), saved.indexes().get(id), bases.get(id).index());
+            group.world().saw(Situation.GROUP_RESTORED);
+        }
+        for (SimulatedRing ring : rings()) {
+            GroupId id = ring.id();
+            ring.checks().restore(old.ring(id).checks(), saved.ringWrites().get(id));
+            ring.world().saw(Situation.RING_RESTORED);
+        }
     }
 
     SimulatedGroup first() {
@@ -46,7 +70,7 @@ final class Groups {
         List<Home> homes = directory().ever();
         while (all.size() + rings.size() <= homes.size()) {
             Home home = homes.get(all.size() + rings.size() - 1);
-            if (home.ring().isEmpty()) all.add(new SimulatedGroup(stage, home));
+            if (home.ring().isEmpty()) all.add(new SimulatedGroup(stage, home, firstMembers));
             else rings.add(new SimulatedRing(stage, first().world(), home));
         }
         return all;

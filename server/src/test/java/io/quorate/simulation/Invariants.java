@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.stream.LongStream;
 
 /**
  * What must hold after every event: the rules of the group's {@link Protocol}, those of durability,
@@ -287,6 +288,12 @@ final class Invariants {
             if (each != seen && each.isLeader) counts.saw(Situation.TWO_NODES_LEAD);
         }
         whenElected.accept(node);
+    }
+
+    /** Whether a crash would leave a node all committed entries up to an index. */
+    boolean holds(int node, long index) {
+        return LongStream.rangeClosed(ledger.gap().width() + 1, index)
+                .allMatch(each -> protocol.isDurable(node, each));
     }
 
     /** A process has ended. */

@@ -22,6 +22,9 @@ final class Link {
     /** A good link's delay. */
     private static final long GOOD_DELAY_NANOS = 200_000;
 
+    /** A message that waits so long for others may miss a heartbeat's time. */
+    private static final long CONGESTED_NANOS = 20_000_000;
+
     /** Who is at both ends. */
     record Ends(
             int from,
@@ -37,6 +40,7 @@ final class Link {
     private final Trace trace;
     private final Counts counts;
     private final boolean holds;
+    private final long bytesPerSecond;
     private final ArrayDeque<Frame> held = new ArrayDeque<>();
 
     private boolean isStream;
@@ -46,6 +50,9 @@ final class Link {
     private int cuts;
     private int connection;
     private long lastArrivalNanos;
+
+    /** When the last byte that it has taken leaves. */
+    private long busyUntilNanos;
 
     private final boolean usuallyStream;
     private final long usualDelayNanos;
@@ -65,6 +72,7 @@ final class Link {
         this.trace = trace;
         this.counts = counts;
         this.holds = mix.holds();
+        bytesPerSecond = mix.bytesPerSecond();
         usuallyStream = mix.isStream();
         usualDelayNanos = mix.delayMeanNanos();
         usualLoss = mix.loss();
@@ -104,7 +112,7 @@ final class Link {
         repeat = usualRepeat;
     }
 
-    /** No cut, no loss, a short delay. */
+    /** No cut, no loss, a short delay. The bandwidth stays. */
     void makeGood() {
         isStream = true;
         loss = 0;
@@ -118,6 +126,8 @@ final class Link {
     void reset() {
         connection++;
         held.clear();
+        busyUntilNanos = 0;
+        lastArrivalNanos = 0;
         if (isCut()) return;
         int life = ends.receiver().life();
         scheduler.after(
@@ -150,7 +160,7 @@ final class Link {
     }
 
     private void travel(Frame frame) {
-        long arrival = Math.max(scheduler.nowNanos() + delay(), lastArrivalNanos);
+        long arrival = Math.max(departure(frame.messages()) + delay(), lastArrivalNanos);
         lastArrivalNanos = arrival;
         int itsConnection = connection;
         scheduler.at(
@@ -164,13 +174,23 @@ final class Link {
                 });
     }
 
+    /** When the last byte of some messages leaves, behind all that was sent before. */
+    private long departure(List<Addressed> messages) {
+        long bytes = 0;
+        for (Addressed each : messages) bytes += each.message().bytes();
+        long now = scheduler.nowNanos();
+        if (busyUntilNanos - now > CONGESTED_NANOS) counts.saw(Situation.LINK_CONGESTED);
+        busyUntilNanos = Math.max(busyUntilNanos, now) + bytes * 1_000_000_000 / bytesPerSecond;
+        return busyUntilNanos;
+    }
+
     private void sendAlone(Addressed message) {
         if (isCut() || random.nextDouble() < loss) {
             counts.saw(Situation.MESSAGE_LOST);
             return;
         }
         List<Addressed> alone = List.of(message);
-        long arrival = scheduler.nowNanos() + delay();
+        long arrival = departure(alone) + delay();
         if (arrival < lastArrivalNanos) counts.saw(Situation.MESSAGE_OVERTAKEN);
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
         scheduler.at(arrival, () -> arriveUnlessCut(alone));

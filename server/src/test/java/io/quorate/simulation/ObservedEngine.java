@@ -25,6 +25,11 @@ final class ObservedEngine implements Engine {
     /** One that the invariants watch, unless its node lost a disk and is no witness of anything. */
     static Engine of(SimulatedHost host, World world, Engine engine) {
         if (host.ties().isSecond()) return engine;
+        if (host.survival().isPresent()) {
+            Survival survival = host.survival().get();
+            return new ObservedEngine(
+                    engine, _ -> {}, effect -> survival.effect(world.group(), effect));
+        }
         Invariants invariants = world.invariants();
         return new ObservedEngine(
                 engine,

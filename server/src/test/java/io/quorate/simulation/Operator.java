@@ -128,7 +128,6 @@ final class Operator {
 
     private boolean mayChangeWriteQuorum(Members members) {
         return world.invariants().kind() == EngineKind.PAXOS
-                && !world.swarm().hasGroups()
                 && !members.isChanging()
                 && members.voters().size() > 3;
     }
@@ -240,6 +239,7 @@ final class Operator {
         private final MembershipChange change;
         private final OpenChanges.Open open;
         private final Set<NodeId> alarmed;
+        private final long chosenBefore = world.ledger().committed();
 
         Asked(
                 SimulatedHost asked,
@@ -266,8 +266,9 @@ final class Operator {
                 case MembershipChange.Replace replace -> turnOff(replace.old());
                 case MembershipChange.AddVoters _,
                         MembershipChange.AddLearners _,
-                        MembershipChange.Promote _,
-                        MembershipChange.WriteQuorum _ -> {}
+                        MembershipChange.Promote _ -> {}
+                case MembershipChange.WriteQuorum(int size) ->
+                        WriteQuorums.requireHeld(world, cluster, size, chosenBefore);
                 case MembershipChange.Readdress _ -> world.saw(Situation.MEMBER_MOVED);
             }
         }

@@ -27,6 +27,7 @@ record Patience(SimulatedGroup group, Cluster cluster) {
         while (!group.hasEnded() && !isSo.getAsBoolean()) {
             for (int i = 0; i < EVENTS_BETWEEN_LOOKS; i++) {
                 if (scheduler.nowNanos() < deadline && scheduler.next()) continue;
+                if (isSo.getAsBoolean()) return;
                 throw new InvariantViolation(
                         "never in " + group.id() + ": " + what + "\n" + statuses());
             }

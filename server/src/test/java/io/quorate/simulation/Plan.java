@@ -34,7 +34,7 @@ record Plan(
         Swarm swarm = Swarm.draw(randomness.of("swarm"), groups);
         SplittableRandom random = randomness.of("plan");
         OptionalInt backup =
-                random.nextInt(SEEDS_A_RESTORE) == 0 && !swarm.hasGroups()
+                random.nextInt(SEEDS_A_RESTORE) == 0
                         ? OptionalInt.of(random.nextInt(swarm.operationsMin()))
                         : OptionalInt.empty();
         return new Plan(

@@ -1,10 +1,10 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.replica.quorum.CheckedRing;
 import io.quorate.replica.quorum.QuorumResident;
+import io.quorate.replica.quorum.RingMember;
 
 import java.util.List;
 import java.util.Optional;
@@ -13,10 +13,14 @@ import java.util.function.BooleanSupplier;
 /** What one ring must come to when the faults are over. */
 final class RingEnding {
 
+    /** Twice the time after which a ring that has its data gives up a silent holder by itself. */
+    private static final long OVERRULE_NANOS = 10_000_000_000L;
+
     private final SimulatedRing ring;
     private final CheckedRing checks;
     private final Cluster cluster;
     private final Patience patience;
+    private long overruleNanos;
 
     RingEnding(SimulatedRing ring, SimulatedGroup first, Cluster cluster) {
         this.ring = ring;
@@ -49,8 +53,9 @@ final class RingEnding {
     /** In a healed cluster the ring follows the voters, loses no write, and serves. */
     void demandRest() {
         until("callers whose calls end", ring::areCallersIdle);
-        until("equal replicas on the voters", () -> checks.hasSettled() || hasLostAllHolders());
-        if (ring.hasEnded() || !checks.hasSettled()) return;
+        overruleNanos = ring.world().nowNanos() + OVERRULE_NANOS;
+        until("equal replicas on the voters", this::hasSettled);
+        if (ring.hasEnded()) return;
         checks.requireConverged();
         List<SimulatedHost> replicas =
                 checks.ring().replicas().stream().map(cluster::host).toList();
@@ -62,12 +67,21 @@ final class RingEnding {
         if (replicas.size() < copies) ring.world().saw(Situation.RING_SHRANK);
     }
 
-    /** Such a ring waits, because it would come back empty. */
-    private boolean hasLostAllHolders() {
-        Ring now = checks.ring();
-        return now.holders().stream()
-                .filter(holder -> !now.at(Ring.Stage.NEW).contains(holder))
-                .noneMatch(holder -> resident(cluster.host(holder)).isPresent());
+    /** A ring that has lost all complete replicas waits until the operator gives them up. */
+    private boolean hasSettled() {
+        if (ring.world().nowNanos() >= overruleNanos
+                && checks.replicas().stream().noneMatch(RingMember::serves)) {
+            overruleNanos += OVERRULE_NANOS;
+            ring.world().saw(Situation.RING_OVERRULED);
+            cluster.leader()
+                    .ifPresent(
+                            leader ->
+                                    ring.giveUp(
+                                            leader,
+                                            checks.ring(),
+                                            id -> resident(cluster.host(id)).isEmpty()));
+        }
+        return checks.hasSettled();
     }
 
     private Optional<QuorumResident> resident(SimulatedHost host) {

@@ -1,10 +1,13 @@
 package io.quorate.simulation;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -53,9 +56,14 @@ final class Run {
     /** Lets the cluster begin with the backup of an earlier run, whose clients come back. */
     void restore(Run old) {
         Backup saved = old.backup.orElseThrow();
-        long base = saved.restore(cluster, world);
-        world.event("restored", Trace.NOBODY, base, "entry " + saved.index() + " is now " + base);
-        groups.first().restore(old.groups.first(), saved, base, cluster);
+        Map<GroupId, LogId> bases = saved.restore(cluster, world);
+        long base = bases.get(GroupId.FIRST).index();
+        world.event(
+                "restored",
+                Trace.NOBODY,
+                base,
+                "the entries " + saved.indexes() + " are now " + bases);
+        groups.restore(old.groups, saved, bases, cluster);
     }
 
     /** Runs to the end, and throws if the cluster breaks a promise. */
@@ -76,6 +84,7 @@ final class Run {
     private void beginGroups() {
         new Founder(groups, cluster, healing).begin();
         new Traveller(groups, cluster, healing).goOn();
+        new WriteQuorums(groups, cluster, healing).goOn();
         new Patience(groups.first(), cluster)
                 .until("a second group", () -> !groups.directory().ever().isEmpty());
     }
@@ -97,7 +106,7 @@ final class Run {
         SplittableRandom random = world.randomness().of("saved node");
         for (int next = operation; backup.isEmpty() && !isChaosOver(); next++) {
             while (groups.begun() < next && !isChaosOver()) world.scheduler().next();
-            backup = Backup.of(cluster.anyHost(random));
+            backup = Backup.of(groups, cluster, random);
         }
     }
 

@@ -20,6 +20,7 @@ import io.quorate.core.store.Store;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +69,16 @@ final class Settling {
     /** A write that begins now is acknowledged soon. */
     void demandProgress(String who) {
         patience.until(who + " that makes progress", probe(), PROGRESS_NANOS_MAX);
+    }
+
+    /** The same, for as long as these nodes are a quorum of all members that may count. */
+    void demandProgressOf(List<SimulatedHost> healed) {
+        var ids = new TreeSet<>(healed.stream().map(SimulatedHost::id).toList());
+        BooleanSupplier isDone = probe();
+        patience.until(
+                "a healed quorum that makes progress",
+                () -> isDone.getAsBoolean() || !group.memberships().isQuorumOfAllThatCount(ids),
+                PROGRESS_NANOS_MAX);
     }
 
     /** All members come to the state of the true history, and nothing is left to do. */

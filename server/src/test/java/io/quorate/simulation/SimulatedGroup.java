@@ -7,6 +7,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,9 @@ final class SimulatedGroup {
         var randomness = new Randomness(plan.randomness().of("group", id.value()).nextLong());
         recording = new Recording(scheduler);
         answers = new Answers(counts, recording, plan.slowestClock());
-        boolean jumps = swarm.meanNanos().containsKey(FaultKind.JUMP_CLOCK);
-        double fastest = jumps ? Double.POSITIVE_INFINITY : swarm.clocks().fastest();
-        leases = new Leases(scheduler, answers::askedNanos, recording, counts, fastest);
+
+        leases =
+                new Leases(scheduler, answers::askedNanos, recording, counts, swarm.fastestClock());
         var ledger = new Ledger(answers, answers.numberedChanges(), leases);
         answers.compareWith(ledger.state());
         var order = new AppliedOrder(ledger, answers::operation);
@@ -76,9 +77,13 @@ final class SimulatedGroup {
         tenancy = new Tenancy(counts);
     }
 
-    /** The group of a home. */
-    SimulatedGroup(Stage stage, Home home) {
-        this(stage, home.group(), (Route.InGroup) home.route());
+    /** The group of a home. In a restored cluster it begins with the cluster's first members. */
+    SimulatedGroup(Stage stage, Home home, Members first) {
+        var route = (Route.InGroup) home.route();
+        this(
+                stage,
+                home.group(),
+                route.founders().isEmpty() ? new Route.InGroup(route.engine(), first) : route);
         keyspace = home.keyspace().id();
         world.ledger().state().found(home);
         world.saw(Situation.GROUP_MADE);
@@ -119,16 +124,20 @@ final class SimulatedGroup {
         return cluster.client(world, GUESTS_FROM + guests++);
     }
 
-    /** Begins with the backup of an earlier run, whose clients come back. */
-    void restore(SimulatedGroup old, Backup saved, long base, Cluster cluster) {
-        Ledger history = old.world.ledger();
-        world.ledger().restore(history, saved.index(), base);
+    /** Begins with the history of an earlier run, up to the last entry of its backup. */
+    void restore(SimulatedGroup old, long savedIndex, long base) {
+        world.ledger().restore(old.world.ledger(), savedIndex, base);
         answers.continueAfter(old.answers);
         answers.numberedChanges().beginAt(base);
         recording.restored(world.ledger().state().keys());
+    }
+
+    /** The clients of that run come back. */
+    void welcomeBack(SimulatedGroup old, long savedIndex, Cluster cluster) {
+        Ledger history = old.world.ledger();
         tenancy = old.tenancy;
         world.ledger().state().leases().all().keySet().stream()
-                .filter(lease -> lease <= saved.index())
+                .filter(lease -> lease <= savedIndex)
                 .forEach(leases::granted);
         SimulatedClient client = guest(cluster);
         participants.add(

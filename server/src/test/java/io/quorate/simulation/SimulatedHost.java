@@ -2,9 +2,15 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.Arrival;
+import io.quorate.replica.Failure;
+import io.quorate.replica.Standing;
+import io.quorate.replica.WriteAnswer;
 import io.quorate.replica.journal.JournalDamaged;
 import io.quorate.replica.journal.JournalNewer;
 import io.quorate.replica.journal.MemoryDisk;
@@ -61,6 +67,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     private long lastPauseNanos;
     private boolean isLost;
     private boolean isRetired;
+    private Optional<Survival> survival = Optional.empty();
     private int life;
     private int fuse = NEVER;
     private double slowness = 1;
@@ -136,6 +143,20 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     /** Whether this node will not come back: its disk is gone, or refused as damaged. */
     boolean isGone() {
         return isLost;
+    }
+
+    /** From now on it is the cluster's only node, and has a history of its own. */
+    void survive(Survival observer) {
+        survival = Optional.of(observer);
+    }
+
+    Optional<Survival> survival() {
+        return survival;
+    }
+
+    /** Whether what it does belongs to the true history. */
+    boolean isWitness() {
+        return !ties.isSecond() && survival.isEmpty();
     }
 
     boolean isLeader() {
@@ -257,6 +278,12 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         storage = new SimulatedStorage(world, random.split());
         ties = ties.second();
         startLater();
+    }
+
+    /** The process ends, and no start that was planned comes to pass. */
+    void turnOff() {
+        kill("turned off");
+        if (wasSetUp()) life++;
     }
 
     /** The node was removed, and is turned off for good. */
@@ -400,6 +427,21 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     /** An operator asks for something; if nobody listens it is lost. */
     void ask(GroupId group, Arrival.Request request) {
         if (isUp()) process.get().request(group, request);
+    }
+
+    /** The same for a command. Nobody hears of a failure. */
+    void propose(GroupId group, Command command, Runnable done) {
+        var answer =
+                new WriteAnswer() {
+                    @Override
+                    public void done(Outcome outcome, Standing standing) {
+                        done.run();
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {}
+                };
+        ask(group, new Arrival.Write(CommandCodec.encode(command), answer));
     }
 
     /** A caller has its answer, or waits no more. */

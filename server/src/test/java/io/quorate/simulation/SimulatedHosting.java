@@ -158,16 +158,16 @@ final class SimulatedHosting implements Steward.Host {
 
     @Override
     public void follow(Directory directory, long epoch) {
-        world.ledger().state().keyspaces().directory().requireTrue(host.id(), directory);
+        if (host.isWitness()) groups.directory().requireTrue(host.id(), directory);
         InvariantViolation.require(
                 directory.edition() > wanted.edition(), "%s goes back to %s", host.id(), directory);
         wanted = directory;
-        process.later(process.forceNanos(), this::store);
+        process.onDisk(process.forceNanos(), this::store);
     }
 
     private void store() {
         host.storage().store(wanted);
-        process.later(process.forceNanos(), this::catchUp);
+        process.onDisk(process.forceNanos(), this::catchUp);
     }
 
     private void catchUp() throws IOException, JournalDamaged {
@@ -190,7 +190,8 @@ final class SimulatedHosting implements Steward.Host {
     private void moveOut(GroupId group) {
         boolean isRing = rings.containsKey(group);
         InvariantViolation.require(
-                isRing ? groups.ring(group).hasEnded() : groups.of(group).hasEnded(),
+                !host.isWitness()
+                        || (isRing ? groups.ring(group).hasEnded() : groups.of(group).hasEnded()),
                 "%s drops %s, whose keyspace is live",
                 host.id(),
                 group);
@@ -205,6 +206,9 @@ final class SimulatedHosting implements Steward.Host {
     }
 
     private void open(Home home, Log log) throws IOException, JournalDamaged {
+        // A sole survivor may commit a creation that the true history does not have.
+        if (groups.directory().ever().stream()
+                .noneMatch(made -> made.keyspace().equals(home.keyspace()))) return;
         switch (home.route()) {
             case Route.InGroup route -> {
                 StateShelf shelf = shelf(home.group(), StateKind.KEY_VALUE);

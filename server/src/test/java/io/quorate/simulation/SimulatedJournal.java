@@ -36,6 +36,9 @@ final class SimulatedJournal implements Durability, JournalAnswers {
         /** Does a step of the actor after a time, if the process lives then and is not paused. */
         void later(long nanos, DiskStep step);
 
+        /** The same for a step that ends a wait for the disk, which may hang. */
+        void onDisk(long nanos, DiskStep step);
+
         Mailboxes mailboxes();
 
         /** Everything up to a ticket is durable, and nobody was told yet. */
@@ -92,6 +95,11 @@ final class SimulatedJournal implements Durability, JournalAnswers {
         post(new Post.Release(group, index));
     }
 
+    /** For work that is done before the actor begins. */
+    Journal files() {
+        return journal;
+    }
+
     void forget(GroupId group) {
         post(new Post.Forget(group));
     }
@@ -119,7 +127,7 @@ final class SimulatedJournal implements Durability, JournalAnswers {
         long segmentsBytes = journal.bytes();
         boolean isStaged = work.stage().isPresent();
         if (journal.bytes() > segmentsBytes) host.rolled();
-        if (isStaged) host.later(host.forceNanos(), this::forced);
+        if (isStaged) host.onDisk(host.forceNanos(), this::forced);
         else fetchIfAsked(After.NOTHING);
     }
 
@@ -129,7 +137,7 @@ final class SimulatedJournal implements Durability, JournalAnswers {
     }
 
     private void fetchIfAsked(After before) {
-        if (work.hasFetch()) host.later(host.readNanos(), this::fetchNow);
+        if (work.hasFetch()) host.onDisk(host.readNanos(), this::fetchNow);
         else turned(before);
     }
 
@@ -179,7 +187,7 @@ final class SimulatedJournal implements Durability, JournalAnswers {
 
         @Override
         public void want() {
-            host.later(host.prepareNanos(), this::prepare);
+            host.onDisk(host.prepareNanos(), this::prepare);
         }
 
         @Override

@@ -169,6 +169,7 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes, Outbox
     private void pass() {
         int arrivals = residents.pass();
         hosting.look(nowNanos());
+        if (residents.isDiskStalled()) world.saw(Situation.HUNG_DISK_NOTICED);
         flush();
         isPassComing = false;
         busyUntilNanos = world.nowNanos() + host.slowed(arrivals * ARRIVAL_NANOS);
@@ -179,6 +180,17 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes, Outbox
     @Override
     public void later(long nanos, SimulatedJournal.DiskStep step) {
         world.scheduler().after(nanos, () -> attempt(step));
+    }
+
+    @Override
+    public void onDisk(long nanos, SimulatedJournal.DiskStep step) {
+        later(
+                nanos,
+                () -> {
+                    if (host.storage().isHung())
+                        host.storage().whenItWorks(() -> onDisk(wakeNanos(), step));
+                    else step.run();
+                });
     }
 
     private void attempt(SimulatedJournal.DiskStep step) {

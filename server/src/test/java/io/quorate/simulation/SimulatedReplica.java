@@ -69,7 +69,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
         this.shares = shares;
         host = process.host();
         soundness = new Soundness(host, world);
-        isWitness = !host.ties().isSecond();
+        isWitness = host.isWitness();
         disk = host.storage().states(world.group());
         disk.opened(shelf);
         state = new KeyValueMachine(shelf.live(), shares.cache());
@@ -159,7 +159,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
             world.recording().applied(status.revision());
             world.ledger().held(status.revision());
             world.invariants().turned(host.index(), status);
-        } else {
+        } else if (host.ties().isSecond()) {
             process.entrance().requireHarmless(status);
         }
         world.event("turn", host.index(), Trace.fingerprint(status), status);
@@ -198,7 +198,7 @@ final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, 
 
     @Override
     public void send(GroupId group, NodeId to, PeerMessage message) {
-        if (!process.entrance().takesPart()) return;
+        if (!process.entrance().takesPart() || host.survival().isPresent()) return;
         host.burn();
         world.invariants().leaves(host.index(), to, message);
         process.send(group, to, message);

@@ -4,6 +4,8 @@ import io.quorate.client.core.Input;
 import io.quorate.client.core.Sent;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.Command;
 import io.quorate.core.directory.Home;
 import io.quorate.core.dynamo.Call;
 import io.quorate.core.dynamo.Reply;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** One ring of a run: its checks, each node's part in it, and the calls of its clients. */
 final class SimulatedRing {
@@ -51,7 +54,12 @@ final class SimulatedRing {
         world = first.of(home.group());
         directory = first.ledger().state().keyspaces().directory();
         SplittableRandom random = world.randomness().of("ring", home.group().value());
-        checks = new CheckedRing(world.scheduler(), random, home.ring().orElseThrow());
+        checks =
+                new CheckedRing(
+                        world.scheduler(),
+                        random,
+                        home.ring().orElseThrow(),
+                        world.swarm().fastestClock());
         for (NodeId id : stage.ids()) nodes.add(new Node(id, nodes.size()));
         nodes.forEach(checks::add);
         follow();
@@ -123,9 +131,18 @@ final class SimulatedRing {
         return checks.probe(at.stream().map(SimulatedHost::id).toList(), quorum, goesOn);
     }
 
+    /** The operator lets the ring go on without some of its removed holders. */
+    void giveUp(SimulatedHost leader, Ring ring, Predicate<NodeId> isAbsent) {
+        for (NodeId leaver : ring.at(Ring.Stage.LEAVING)) {
+            if (!isAbsent.test(leaver)) continue;
+            checks.node(leaver).lostData();
+            var left = new RingChange.Left(ring.seatOf(leaver).orElseThrow());
+            leader.propose(GroupId.FIRST, new Command.ChangeRing(id(), left), () -> {});
+        }
+    }
+
     private void connect(Cluster cluster) {
-        if (client.isEmpty())
-            client = Optional.of(cluster.client(world, CLIENTS_FROM + id().value()));
+        client = Optional.of(cluster.client(world, CLIENTS_FROM + id().value()));
     }
 
     /** A node's part in the ring, through all its processes. */

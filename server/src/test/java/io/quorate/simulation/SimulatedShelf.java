@@ -44,7 +44,7 @@ final class SimulatedShelf implements StateWork.Place {
         if (isBusy || waiting.isEmpty()) return;
         isBusy = true;
         Waiting next = waiting.poll();
-        host.later(
+        host.onDisk(
                 next.nanos(),
                 () -> {
                     next.piece().run();

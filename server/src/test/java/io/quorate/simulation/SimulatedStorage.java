@@ -5,6 +5,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -13,16 +14,17 @@ import java.util.TreeMap;
 /** A node's disk with the journal and the states on it, and how good it is at the moment. */
 final class SimulatedStorage {
 
-    /** The longest that a force takes, whatever makes it slow. */
+    /** The longest that a force takes on a disk that does not hang. */
     private static final long FORCE_NANOS_MAX = 3_000_000_000L;
 
     private final World world;
     private final SplittableRandom random;
     private final MemoryDisk disk;
     private final Map<GroupId, SimulatedStates> states = new TreeMap<>();
+    private final List<Runnable> hanging = new ArrayList<>();
     private Directory roster = Directory.EMPTY;
     private double slowness = 1;
-    private long stalledUntilNanos;
+    private boolean isHung;
 
     SimulatedStorage(World world, SplittableRandom random) {
         this.world = world;
@@ -85,9 +87,23 @@ final class SimulatedStorage {
         slowness = times;
     }
 
-    /** No force returns before then. */
-    void stall(long untilNanos) {
-        stalledUntilNanos = untilNanos;
+    /** No call to the disk returns until {@link #unhang}. A process can still start. */
+    void hang() {
+        isHung = true;
+    }
+
+    void unhang() {
+        isHung = false;
+        hanging.forEach(Runnable::run);
+        hanging.clear();
+    }
+
+    boolean isHung() {
+        return isHung;
+    }
+
+    void whenItWorks(Runnable step) {
+        hanging.add(step);
     }
 
     /** There is no room for anything more. */
@@ -108,8 +124,7 @@ final class SimulatedStorage {
     long forceNanos(double nodeSlowness) {
         long mean = (long) (world.swarm().disk().forceMeanNanos() * slowness * nodeSlowness);
         long usual = mean / 5 + Randomness.exponential(random, Math.max(1, mean));
-        long longest = Math.max(usual, stalledUntilNanos - world.nowNanos());
-        return Math.min(longest, FORCE_NANOS_MAX);
+        return Math.min(usual, FORCE_NANOS_MAX);
     }
 
     /** The power goes; of what was not forced, anything may be left. */
@@ -135,7 +150,7 @@ final class SimulatedStorage {
     /** Nothing is slow, full or about to fail any more. */
     void heal() {
         slow(1);
-        stall(0);
+        unhang();
         makeRoom();
         disk.cutPowerAt(Long.MAX_VALUE);
         disk.failForceFrom(Long.MAX_VALUE);

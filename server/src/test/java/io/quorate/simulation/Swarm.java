@@ -81,6 +81,7 @@ record Swarm(
      * How messages travel while no fault is on.
      *
      * @param delayMeanNanos on top of a tenth of it
+     * @param bytesPerSecond of each direction of a link
      * @param isStream whether a link keeps the order, and loses messages only with the connection;
      *     else each message travels alone
      * @param loss of messages that travel alone, as a share
@@ -88,7 +89,12 @@ record Swarm(
      * @param holds whether what is sent into a cut link waits for it to heal; else it is lost
      */
     record Network(
-            long delayMeanNanos, boolean isStream, double loss, double repeat, boolean holds) {}
+            long delayMeanNanos,
+            long bytesPerSecond,
+            boolean isStream,
+            double loss,
+            double repeat,
+            boolean holds) {}
 
     /**
      * How disks behave while no fault is on.
@@ -142,6 +148,13 @@ record Swarm(
 
     boolean hasGroups() {
         return groups > 1;
+    }
+
+    /** The highest rate of a node's clock; infinite if clocks jump. */
+    double fastestClock() {
+        return meanNanos.containsKey(FaultKind.JUMP_CLOCK)
+                ? Double.POSITIVE_INFINITY
+                : clocks.fastest();
     }
 
     /** What the seed draws. */
@@ -225,6 +238,9 @@ record Swarm(
         boolean isStream = random.nextInt(3) != 0;
         return new Network(
                 Randomness.logarithmic(random, 50_000, 8 * MILLISECOND),
+                random.nextInt(3) == 0
+                        ? Randomness.logarithmic(random, 60_000, 2_000_000)
+                        : 1L << 30,
                 isStream,
                 isStream || random.nextBoolean() ? 0 : random.nextDouble(0.2),
                 isStream || random.nextBoolean() ? 0 : random.nextDouble(0.2),

@@ -88,7 +88,9 @@ final class Traveller {
                 new Probe(
                         answer ->
                                 new Arrival.ReadSession(
-                                        new Floor(0, demand), TIMEOUT_NANOS, answer));
+                                        new Floor(group.world().ledger().gap().epoch(), demand),
+                                        TIMEOUT_NANOS,
+                                        answer));
         client(group)
                 .ask(
                         CallKind.LOCAL_READ,

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
@@ -20,9 +21,10 @@ final class TrueDirectory {
     private final List<Home> ever = new ArrayList<>();
     private final List<List<Home>> editions = new ArrayList<>(List.of(List.of()));
 
+    private int lastGroup = 1;
     private Members members = Members.NONE;
 
-    /** All homes that were made, from group 2 on. */
+    /** All homes that this cluster has made or restored, ascending by group. */
     List<Home> ever() {
         return ever;
     }
@@ -32,7 +34,7 @@ final class TrueDirectory {
     }
 
     void made(Keyspace keyspace, Route route) {
-        ever.add(new Home(new GroupId(ever.size() + 2), keyspace, route));
+        ever.add(new Home(new GroupId(++lastGroup), keyspace, route));
         List<Home> next = new ArrayList<>(now());
         next.add(ever.getLast());
         editions.add(next);
@@ -41,6 +43,25 @@ final class TrueDirectory {
     void deleted(int keyspace) {
         List<Home> next = new ArrayList<>(now());
         if (next.removeIf(home -> home.keyspace().id() == keyspace)) editions.add(next);
+    }
+
+    /** Goes on from an edition of another cluster, without that cluster's members. */
+    void restore(TrueDirectory old, long edition) {
+        editions.clear();
+        editions.addAll(old.editions.subList(0, Math.toIntExact(edition) + 1));
+        List<Home> saved = now();
+        ever.clear();
+        if (edition == 0) return;
+        for (Home home : saved) {
+            Route route =
+                    switch (home.route()) {
+                        case Route.InGroup group -> new Route.InGroup(group.engine(), Members.NONE);
+                        case Route.OnRing(Ring ring) -> new Route.OnRing(ring.restored());
+                    };
+            ever.add(new Home(home.group(), home.keyspace(), route));
+        }
+        editions.add(List.copyOf(ever));
+        lastGroup += Gap.GROUPS;
     }
 
     /** The last membership that the log has applied; none before the first. */

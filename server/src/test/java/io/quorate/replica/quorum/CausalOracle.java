@@ -31,6 +31,8 @@ final class CausalOracle implements RingWatcher {
 
     static final List<Bytes> KEYS = Stream.of("a", "b", "c", "d", "e").map(Bytes::utf8).toList();
 
+    private static final long DISK_WAIT_MILLIS_MIN = 100;
+
     final List<TrueWrite> writes = new ArrayList<>();
 
     /** The writes that a forced write supersedes. */
@@ -47,6 +49,12 @@ final class CausalOracle implements RingWatcher {
 
     /** The longest time of a letter in the network, if there is one. */
     long delayMillisMax = Long.MAX_VALUE;
+
+    /** The highest rate of a node's clock; infinite if clocks jump. */
+    double fastestClock = 1;
+
+    /** The writes after a backup are lost. */
+    boolean isRestored;
 
     private final RingView<?> cluster;
     private final Map<Bytes, List<TrueWrite>> byKey = new TreeMap<>();
@@ -65,7 +73,7 @@ final class CausalOracle implements RingWatcher {
     }
 
     boolean hasLosses() {
-        return cluster.nodes.stream().anyMatch(node -> node.losses > 0);
+        return isRestored || cluster.nodes.stream().anyMatch(node -> node.losses > 0);
     }
 
     List<TrueWrite> of(Bytes key) {
@@ -82,6 +90,19 @@ final class CausalOracle implements RingWatcher {
             return Optional.empty();
         openDeletes.put(key, add(key, Optional.empty()));
         return Optional.of(writes.getLast());
+    }
+
+    /** Takes the next write of an earlier cluster, which no node of this one is known to have. */
+    TrueWrite inherit(TrueWrite earlier) {
+        TrueWrite write = add(earlier.key, earlier.value);
+        write.past.or(earlier.past);
+        write.ordered.or(earlier.ordered);
+        write.dot = earlier.dot;
+        write.stamp = earlier.stamp;
+        write.isForced = earlier.isForced;
+        write.isClosed = earlier.isClosed;
+        if (write.isForced) byDot.put(write.dot.orElseThrow(), write);
+        return write;
     }
 
     private TrueWrite add(Bytes key, Optional<Bytes> value) {
@@ -200,7 +221,8 @@ final class CausalOracle implements RingWatcher {
             assertTrue(
                     write != null
                             && (write.isForced
-                                    || cluster.time.millis() - write.draftedMillis >= 100),
+                                    || cluster.time.millis() + 1 - write.draftedMillis
+                                            >= DISK_WAIT_MILLIS_MIN / fastestClock),
                     () -> sibling + " leaves unforced");
             assertEquals(write.value, sibling.value());
             write.isSentEarly |= !write.isForced;

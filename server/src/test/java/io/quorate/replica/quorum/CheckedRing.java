@@ -16,6 +16,7 @@ import io.quorate.core.engine.Recovered;
 import io.quorate.simulation.Scheduler;
 
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,10 +56,12 @@ public final class CheckedRing extends RingView<RingMember> {
         private final Pieces forced = new Pieces();
     }
 
+    private int writesMax = WRITES_MAX;
     private final CausalOracle oracle = new CausalOracle(this);
     private final Map<RingMember, Unsynced> unsynced = new LinkedHashMap<>();
 
-    public CheckedRing(Scheduler scheduler, SplittableRandom random, Ring ring) {
+    public CheckedRing(
+            Scheduler scheduler, SplittableRandom random, Ring ring, double fastestClock) {
         var time = new Timeline(scheduler, random);
         RingLimits usual = RingLimits.defaults();
         var small =
@@ -71,6 +74,7 @@ public final class CheckedRing extends RingView<RingMember> {
                         FLUSH_BYTES_MAX);
         super(time, RingSimulation.limits(time, small));
         this.ring = ring;
+        oracle.fastestClock = fastestClock;
     }
 
     /** Adds the next node, from n1 on. */
@@ -84,6 +88,34 @@ public final class CheckedRing extends RingView<RingMember> {
 
     public RingLimits limits() {
         return limits;
+    }
+
+    /** The writes whose effect is in a node's store, by their numbers. */
+    public BitSet writesIn(RingMember node) {
+        var known = new BitSet();
+        Dots seen = node.clock().seen();
+        for (TrueWrite write : oracle.writes) {
+            known.set(
+                    write.number,
+                    write.isIn(node.row(write.key).orElseThrow().fill(seen).context()));
+        }
+        return known;
+    }
+
+    /**
+     * Begins with the writes of an earlier ring. Each first member has those of the backup, so
+     * every read must reflect them. The others are lost.
+     */
+    public void restore(CheckedRing old, BitSet saved) {
+        oracle.isRestored = true;
+        writesMax += old.oracle.writes.size();
+        for (TrueWrite earlier : old.oracle.writes) {
+            TrueWrite write = oracle.inherit(earlier);
+            if (!saved.get(write.number) || write.isClosed) continue;
+            oracle.superseded.or(write.past);
+            write.copies = ring.settings().copies();
+            members.forEach(id -> write.keepers.put(node(id), 0));
+        }
     }
 
     /** The directory has this ring now. What only a removed voter holds may be given up. */
@@ -102,7 +134,7 @@ public final class CheckedRing extends RingView<RingMember> {
     public void startClients(BooleanSupplier goesOn, Consumer<String> tally) {
         var load =
                 new RingClient.Load(
-                        () -> goesOn.getAsBoolean() && oracle.writes.size() < WRITES_MAX,
+                        () -> goesOn.getAsBoolean() && oracle.writes.size() < writesMax,
                         PAUSE_MILLIS_MAX,
                         members,
                         OptionalInt.empty());
@@ -168,6 +200,17 @@ public final class CheckedRing extends RingView<RingMember> {
     public void applied(RingMember node) {
         oracle.applied(node);
         QuorumPromise.requireOfEveryRead(this, oracle);
+        if (node.serves() && nodes.stream().noneMatch(each -> each.hasLostData))
+            requireComplete(node);
+    }
+
+    /** No order of removals loses a write that all replicas had, if the disks keep it. */
+    private void requireComplete(RingMember replica) {
+        for (TrueWrite write : oracle.writes) {
+            assertTrue(
+                    write.copies < ring.settings().copies() || oracle.hasForced(replica, write),
+                    () -> replica + " serves without " + write);
+        }
     }
 
     public void sent(RingMember from, Message message) {

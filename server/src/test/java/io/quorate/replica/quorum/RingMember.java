@@ -27,6 +27,9 @@ public abstract class RingMember {
     /** How often it has lost data, or may have. */
     int losses;
 
+    /** Whether one of these losses was certain. */
+    boolean hasLostData;
+
     private final RingView<?> view;
 
     protected RingMember(RingView<?> view, NodeId id) {
@@ -50,6 +53,7 @@ public abstract class RingMember {
     /** Its disk has less than it had. To start it again takes an operator a minute. */
     public final void lostData() {
         losses++;
+        hasLostData = true;
         wallAheadMillis += 60_000;
     }
 
