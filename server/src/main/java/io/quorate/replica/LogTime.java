@@ -13,6 +13,7 @@ final class LogTime {
     private long round;
     private long baseNanos;
     private long sinceNanos;
+    private long latestNanos;
     private boolean isKnown;
 
     /** This node does not lead, or has not applied everything from before its leadership. */
@@ -21,12 +22,18 @@ final class LogTime {
     }
 
     /**
-     * This node leads, and has applied an entry of its own round.
+     * This node leads, and has applied an entry of its own round. A Paxos leader may resume a
+     * round. It then goes on from where it stopped, because its last stamps may not be applied yet.
      *
      * @param appliedNanos the time of the log, as applied
      */
     void leads(long ofRound, long nowNanos, long appliedNanos) {
-        if (isKnown && round == ofRound) return;
+        if (round != ofRound) begin(ofRound, nowNanos, appliedNanos);
+        else if (!isKnown) begin(ofRound, nowNanos, Math.max(appliedNanos, latestNanos));
+        latestNanos = at(nowNanos).orElseThrow();
+    }
+
+    private void begin(long ofRound, long nowNanos, long appliedNanos) {
         isKnown = true;
         round = ofRound;
         baseNanos = appliedNanos;
