@@ -22,6 +22,7 @@ import io.quorate.adapter.grpc.memory.RequestStreams;
 import io.quorate.adapter.grpc.memory.UnreadAnswers;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.PeerService;
+import io.quorate.adapter.grpc.relay.ExpiredWriteFilter;
 import io.quorate.adapter.grpc.relay.LeaderLine;
 import io.quorate.adapter.grpc.relay.MemberForwarder;
 import io.quorate.adapter.grpc.transport.Connections;
@@ -122,6 +123,7 @@ public final class GrpcServers {
         var bounding = new Bounding(memory, new Failures(links.directory()));
         List<Connections> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
+        var expiredWrites = new ExpiredWriteFilter(serving.pausedNanos());
         var meantForHere = new MeantForHere(links.self().clusterId());
         var forwarder =
                 new MemberForwarder(
@@ -140,6 +142,7 @@ public final class GrpcServers {
                         .intercept(forwarder)
                         .intercept(bounding)
                         .intercept(streams)
+                        .intercept(expiredWrites)
                         .intercept(meantForHere)
                         .addServices(groups.services(ByGroup.Port.CLIENTS))
                         .addService(health.getHealthService())
@@ -162,7 +165,8 @@ public final class GrpcServers {
                                         fromPeers, new ReadsAhead(peerConnections)));
         for (ServerServiceDefinition service : groups.services(ByGroup.Port.PEERS)) {
             ofPeers.addService(
-                    ServerInterceptors.interceptForward(service, meantForHere, streams, bounding));
+                    ServerInterceptors.interceptForward(
+                            service, meantForHere, expiredWrites, streams, bounding));
         }
         peers = ofPeers.build();
         setServing(false);

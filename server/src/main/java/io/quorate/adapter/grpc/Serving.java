@@ -7,6 +7,7 @@ import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.replica.snapshot.ByteRate;
 
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * What the services of all groups share.
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
  * @param pool reads ranges; must not be the loop
  * @param backups the rate for all clients that save snapshots
  * @param calls learns which calls clients make
+ * @param pausedNanos how long what the loop reads now may have waited, because it stood still
  */
 public record Serving(
         EventLoop loop,
@@ -22,4 +24,5 @@ public record Serving(
         CallMemory memory,
         Executor pool,
         ByteRate backups,
-        CallListener calls) {}
+        CallListener calls,
+        LongSupplier pausedNanos) {}

@@ -20,6 +20,7 @@ import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** Passes commands to the replica, and answers calls with their outcomes. */
@@ -35,14 +36,18 @@ public final class Writes {
         this.calls = calls;
     }
 
-    /** Does a write and answers the call. */
+    /**
+     * Does a write and answers the call. If the call ends before the write reaches the log, the
+     * write is dropped, because its client may have gone on to a newer one.
+     */
     public <T> void write(Write<T> write, StreamObserver<T> responses) {
         post(
                 write.command(),
                 responses,
                 write::judged,
                 write.response(),
-                (objection, standing) -> write.refusal(objection, standing, calls));
+                (objection, standing) -> write.refusal(objection, standing, calls),
+                () -> !Answers.isCancelled(responses));
     }
 
     /** Does a command and answers the call. Throws the call's status if the command is invalid. */
@@ -56,7 +61,8 @@ public final class Writes {
                 responses,
                 UnaryOperator.identity(),
                 response,
-                (objection, _) -> Objections.status(objection, calls));
+                (objection, _) -> Objections.status(objection, calls),
+                () -> true);
     }
 
     private <T> void post(
@@ -64,7 +70,8 @@ public final class Writes {
             StreamObserver<T> responses,
             UnaryOperator<Outcome> judged,
             BiFunction<Outcome, Standing, T> response,
-            BiFunction<Objection, Standing, StatusRuntimeException> refusal) {
+            BiFunction<Objection, Standing, StatusRuntimeException> refusal,
+            BooleanSupplier isWanted) {
         // A command takes memory until it is done, even if its client does not wait for it.
         Runnable over = Metered.ofCall().keep();
         var answer =
@@ -84,6 +91,11 @@ public final class Writes {
                     public void failed(Failure failure) {
                         over.run();
                         Answers.fail(responses, failures.of(failure));
+                    }
+
+                    @Override
+                    public boolean mayBeDone() {
+                        return isWanted.getAsBoolean();
                     }
                 };
         arrivals.post(new Arrival.Write(CommandCodec.encode(command), answer));

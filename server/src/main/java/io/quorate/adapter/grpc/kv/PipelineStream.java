@@ -293,9 +293,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         endWith(why);
     }
 
-    /** Whether a write that has begun may still reach the log. */
+    /**
+     * Whether a write that has begun may still reach the log. None does after the stream has ended.
+     */
     boolean mayBeDone(PipelineStep write) {
-        return write.place() <= lastPlace;
+        return !isOver && write.place() <= lastPlace;
     }
 
     private void flushLater() {

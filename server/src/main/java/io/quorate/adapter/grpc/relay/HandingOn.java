@@ -100,13 +100,17 @@ public final class HandingOn implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String method = call.getMethodDescriptor().getFullMethodName();
-        if (RedirectHeader.isIn(headers) || !LEADERS_METHODS.contains(method)) {
+
+        if (RedirectHeader.isIn(headers) || !needsLeader(call.getMethodDescriptor())) {
             return next.startCall(call, headers);
         }
         if (otherLeader.get().isEmpty()) return next.startCall(call, headers);
         call.request(1);
         return new Undecided<>(call, headers, next);
+    }
+
+    static boolean needsLeader(MethodDescriptor<?, ?> method) {
+        return LEADERS_METHODS.contains(method.getFullMethodName());
     }
 
     /**

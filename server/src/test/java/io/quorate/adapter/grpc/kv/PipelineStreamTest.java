@@ -319,13 +319,13 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void whatAClientThatIsGoneHadNotBegunIsDropped() {
+    void whatIsNotInTheLogWhenItsClientGoesIsDropped() {
         var client = new PipelineClient(pipelines);
         client.sends(put("k", "1"), get("k"), put("k", "2"));
         client.isCancelled = true;
         client.onCancel.run();
         goOn();
-        assertEquals(1, state.revision());
+        assertEquals(0, state.revision());
         assertEquals(List.of(), client.results());
     }
 
