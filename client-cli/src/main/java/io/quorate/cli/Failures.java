@@ -128,7 +128,7 @@ final class Failures {
             case UNSUPPORTED -> "the member does not support this request";
             case KEYSPACE_NOT_FOUND -> "the keyspace does not exist";
             case OUTCOME_UNKNOWN -> "the leader lost its leadership, or the time ran out";
-            case NO_SPACE -> "the members' disks are full";
+            case NO_SPACE -> "a member's disk is full";
             case SHUTTING_DOWN -> "the member is shutting down";
             case NOT_CONFIRMED -> "no member could confirm that its answer is current";
             case CHANGE_IN_PROGRESS ->
@@ -176,22 +176,25 @@ final class Failures {
                     "the outcome of the "
                             + verb
                             + " is unknown: it may have taken effect, or may still do so. "
-                            + lookFirst(verb)
-                            + " before you try again";
+                            + afterUnknown(verb);
             case NOT_DONE ->
                     "nothing was changed. "
                             + SpecialCase.of(why).map(SpecialCase::next).orElse(next(why.reason()));
         };
     }
 
-    private static String lookFirst(String verb) {
+    /**
+     * Nothing that is read shows that a write will not come later, so none is advised for a key.
+     */
+    private static String afterUnknown(String verb) {
+        String again = " before you try again";
         return switch (verb.split(" ", 2)[0]) {
-            case "member", "transfer-leader" -> "See 'kvctl member list'";
-            case "group" -> "See 'kvctl group list'";
-            case "lease" -> "See 'kvctl lease list'";
-            case "keyspace" -> "See 'kvctl keyspace list'";
-            case "compact" -> "See 'kvctl status -o json'";
-            default -> "Read the key";
+            case "member", "transfer-leader" -> "See 'kvctl member list'" + again;
+            case "group" -> "See 'kvctl group list'" + again;
+            case "lease" -> "See 'kvctl lease list'" + again;
+            case "keyspace" -> "See 'kvctl keyspace list'" + again;
+            case "compact" -> "See 'kvctl status -o json'" + again;
+            default -> "A read cannot rule that out. Repeat it only if doing it twice does no harm";
         };
     }
 
@@ -213,7 +216,8 @@ final class Failures {
             case KEYSPACE_NOT_FOUND -> "Check --keyspace; see 'kvctl keyspace list'";
             case INVALID -> "Correct the command";
             case CHANGE_IN_PROGRESS -> "Try again when 'kvctl member list' shows no change";
-            case WOULD_LOSE_QUORUM -> "First restart the members that are down";
+            case WOULD_LOSE_QUORUM ->
+                    "First restart the members that are down, and let them catch up";
             case WOULD_LOSE_SOUND_MAJORITY ->
                     "Try again when 'kvctl digest' shows that all members agree";
             case UNFIT_CHANGE -> "See 'kvctl member list'";

@@ -41,7 +41,24 @@ record SpecialCase(Reason reason, String sign, String what, String next) {
                             Reason.NO_LEADER,
                             "no leader of group",
                             "the keyspace's group has no leader at the moment",
-                            "See 'kvctl group list'"));
+                            "See 'kvctl group list'"),
+                    new SpecialCase(
+                            Reason.NO_LEADER,
+                            "has lost its data directory",
+                            "the member has lost its disk",
+                            "Ask another member, and see 'kvctl member replace --help'"),
+                    new SpecialCase(
+                            Reason.BEHIND,
+                            "has no data yet",
+                            "the member has no data yet",
+                            "Try again when it has reached a majority, or ask another member"),
+                    new SpecialCase(
+                            Reason.OVERLOADED, "stood still", "the member was paused", "Try again"),
+                    new SpecialCase(
+                            Reason.STATE_UNSOUND,
+                            "for a snapshot",
+                            "the member could not take a snapshot",
+                            "See its log, or ask another member"));
 
     static Optional<SpecialCase> of(KvException why) {
         return ALL.stream()

@@ -155,7 +155,7 @@ final class MemberCommandTest {
         assertEquals(
                 "kvctl member remove: too few of the remaining voters would be up (refused:"
                         + " WOULD_LOSE_QUORUM); nothing was changed. First restart the members"
-                        + " that are down.\n",
+                        + " that are down, and let them catch up.\n",
                 refused.err());
         cluster.member(1).meet(Behaviour.refuse(ErrorReason.UNFIT_CHANGE));
         assertEquals(1, kvctl("member", "promote", "n2").code());

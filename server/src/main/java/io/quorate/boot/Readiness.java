@@ -49,7 +49,7 @@ final class Readiness implements Probe {
                             .orElse("no leader is known");
             case Failure.Overloaded overloaded -> "overloaded: " + overloaded.queue();
             case Failure.OutOfTurn _ -> "an earlier operation was not done";
-            case Failure.NoState _ -> "this node has just joined and has no data yet";
+            case Failure.NoState _ -> "this node has no data yet";
             case Failure.NotConfirmed _ -> "no majority confirms that reads are current";
             case Failure.FutureRevision future -> "no revision " + future.revision();
             case Failure.Compacted compacted ->

@@ -17,10 +17,8 @@ final class StateSnapshots implements SnapshotSource {
     }
 
     @Override
-    public void take(Consumer<Optional<Taken>> then) {
-        states.ask(
-                shelf -> shelf.take().map(manifest -> new Taken(manifest, shelf.homesIn(manifest))),
-                taken -> then.accept(taken.flatMap(one -> one)));
+    public void take(Consumer<Result> then) {
+        states.ask(SnapshotSource::takeFrom, result -> then.accept(result.orElse(NotTaken.FAILED)));
     }
 
     @Override

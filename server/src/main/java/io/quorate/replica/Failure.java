@@ -21,7 +21,7 @@ public sealed interface Failure {
     /** An earlier write, which must take effect first, was not done. */
     record OutOfTurn() implements Failure {}
 
-    /** This node has no state yet: it has just joined, and waits for a snapshot. */
+    /** This node has no state yet: it is new, or knows of no committed entry since it started. */
     record NoState() implements Failure {}
 
     /** The read's index could not be confirmed in time. */

@@ -1,5 +1,7 @@
 package io.quorate.adapter.grpc;
 
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.Failures;
@@ -10,6 +12,7 @@ import io.quorate.core.directory.Home;
 import io.quorate.replica.Failure;
 import io.quorate.replica.snapshot.ByteRate;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
@@ -173,17 +176,38 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     private void taken(
             TakeSnapshotRequest request,
-            Optional<SnapshotSource.Taken> taken,
+            SnapshotSource.Result result,
             StreamObserver<TakeSnapshotResponse> responses) {
         taking--;
         if (!atTheDisk.remove(responses)) return;
-        if (taken.isEmpty()) {
-            Answers.fail(responses, failures.of(new Failure.NoSpace()));
-            return;
+        switch (result) {
+            case SnapshotSource.Taken taken -> hold(request, taken, responses);
+            case SnapshotSource.NotTaken why -> Answers.fail(responses, refusal(why));
         }
-        Manifest manifest = taken.get().manifest();
-        List<KeyspaceRoute> others =
-                taken.get().homes().stream().map(MaintenanceService::route).toList();
+    }
+
+    private StatusRuntimeException refusal(SnapshotSource.NotTaken why) {
+        return switch (why) {
+            case NO_STATE -> failures.of(new Failure.NoState());
+            case NO_SPACE ->
+                    Failures.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "this member's disk has no room for a snapshot; not done",
+                            Failures.notDone(ErrorReason.NO_SPACE));
+            case FAILED ->
+                    Failures.status(
+                            Code.UNAVAILABLE,
+                            "this member could not read its data for a snapshot, and its log says why; not done",
+                            Failures.notDone(ErrorReason.STATE_UNSOUND));
+        };
+    }
+
+    private void hold(
+            TakeSnapshotRequest request,
+            SnapshotSource.Taken taken,
+            StreamObserver<TakeSnapshotResponse> responses) {
+        Manifest manifest = taken.manifest();
+        List<KeyspaceRoute> others = taken.homes().stream().map(MaintenanceService::route).toList();
         if (!others.isEmpty() && !request.getSavesAllGroups()) {
             source.release(manifest.id());
             Answers.fail(responses, Failures.unsupported(NO_WHOLE_BACKUP));

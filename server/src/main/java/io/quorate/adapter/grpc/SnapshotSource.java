@@ -3,7 +3,9 @@ package io.quorate.adapter.grpc;
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.Home;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.StateShelf;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,13 +13,33 @@ import java.util.function.Consumer;
 /** Takes and reads snapshots of this node's state. Each answer arrives on another thread. */
 public interface SnapshotSource {
 
+    /** What comes of taking a snapshot. */
+    sealed interface Result {}
+
     /**
      * @param homes those in its directory, which a backup must hold too
      */
-    record Taken(Manifest manifest, List<Home> homes) {}
+    record Taken(Manifest manifest, List<Home> homes) implements Result {}
 
-    /** Takes a snapshot. The result is empty if there is no room for it, or no state yet. */
-    void take(Consumer<Optional<Taken>> then);
+    /** Why there is no snapshot. */
+    enum NotTaken implements Result {
+        /** The member has applied no entry. */
+        NO_STATE,
+        NO_SPACE,
+        /** The disk or the store has reported an error, which is in the log. */
+        FAILED
+    }
+
+    /** Takes a snapshot of a shelf's live state, on the shelf's thread. */
+    static Result takeFrom(StateShelf shelf) throws IOException {
+        Optional<Manifest> manifest = shelf.take();
+        if (manifest.isPresent()) return new Taken(manifest.get(), shelf.homesIn(manifest.get()));
+        boolean isEmpty = shelf.flush() && shelf.durableApplied().index() == 0;
+        return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
+    }
+
+    /** Takes a snapshot. */
+    void take(Consumer<Result> then);
 
     /**
      * Reads from a snapshot. The result is empty if the snapshot does not exist or cannot be read.

@@ -68,13 +68,14 @@ final class MaintenanceServiceTest {
     private final MockTicker time = Ticker.newMockTicker();
     private final EmbeddedChannel loop = EmbeddedChannel.builder().ticker(time).build();
     private final Source source = this.new Source();
+    private MemoryStates states = new MemoryStates(1);
     private StateShelf shelf;
     private KeyValueMachine state;
     private MaintenanceService service;
 
     @BeforeEach
     void start() throws IOException {
-        var states = new MemoryStates(1);
+
         shelf = StateShelf.open(states, states);
         state = new KeyValueMachine(shelf.live());
         for (int i = 0; i < VALUES; i++) put("key-" + i, new byte[MIB - 1_000]);
@@ -125,6 +126,27 @@ final class MaintenanceServiceTest {
             assertEquals(of.hash(), hash.take());
         }
         assertEquals(VALUES, manifest.revision());
+    }
+
+    @Test
+    void aFullDiskIsNamedAsTheMembersOwn() {
+        states.fill(true);
+
+        assertEquals(
+                "this member's disk has no room for a snapshot; not done",
+                takeSnapshot().failure.orElseThrow().getDescription());
+    }
+
+    @Test
+    void aMemberWithoutDataDoesNotBlameItsDisk() throws IOException {
+        shelf.close();
+        states = new MemoryStates(2);
+        shelf = StateShelf.open(states, states);
+
+        Status refusal = takeSnapshot().failure.orElseThrow();
+
+        assertEquals(Status.Code.UNAVAILABLE, refusal.getCode());
+        assertTrue(refusal.getDescription().startsWith("this member has no data yet"));
     }
 
     @Test
@@ -339,11 +361,8 @@ final class MaintenanceServiceTest {
         private boolean hasStopped;
 
         @Override
-        public void take(Consumer<Optional<Taken>> then) {
-            if (hasStopped) return;
-            then.accept(
-                    done(shelf::take)
-                            .map(manifest -> new Taken(manifest, shelf.homesIn(manifest))));
+        public void take(Consumer<Result> then) {
+            if (!hasStopped) then.accept(done(() -> SnapshotSource.takeFrom(shelf)));
         }
 
         @Override
