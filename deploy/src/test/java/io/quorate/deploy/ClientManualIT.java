@@ -87,7 +87,7 @@ final class ClientManualIT {
         } catch (NotDoneException why) {
             return why.isRetryable() ? "Not paid. Try again." : "Not paid: " + why.reason();
         } catch (OutcomeUnknownException lost) {
-            return "It may be paid by now. Look at the order before you pay again.";
+            return "It may be paid by now, or in a moment. Do not pay again.";
         }
         // end
     }
