@@ -197,7 +197,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             case FAILED ->
                     Failures.status(
                             Code.UNAVAILABLE,
-                            "this member could not read its data for a snapshot, and its log says why; not done",
+                            "this member could not read its data for a snapshot, and its log"
+                                    + " says why; not done",
                             Failures.notDone(ErrorReason.STATE_UNSOUND));
         };
     }

@@ -79,7 +79,8 @@ public final class Failures {
             case Failure.NoState _ ->
                     status(
                             Code.UNAVAILABLE,
-                            "this member has no data yet, and waits for the others to send or confirm it; not done",
+                            "this member has no data yet, and waits for the others to send or"
+                                    + " confirm it; not done",
                             behind(Optional.empty()));
             case Failure.NotConfirmed _ ->
                     status(
@@ -149,8 +150,9 @@ public final class Failures {
             case Failure.WouldLoseQuorum _ ->
                     status(
                             Code.FAILED_PRECONDITION,
-                            "too few of the voters that would remain are up and have caught up, so the cluster could"
-                                    + " take no more writes, or elect no leader; not done",
+                            "too few of the voters that would remain are up and have caught up,"
+                                    + " so the cluster could take no more writes, or elect no"
+                                    + " leader; not done",
                             notDone(ErrorReason.WOULD_LOSE_QUORUM));
             case Failure.WouldLoseSoundMajority _ ->
                     status(

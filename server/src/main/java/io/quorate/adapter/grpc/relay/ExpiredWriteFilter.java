@@ -39,7 +39,8 @@ public final class ExpiredWriteFilter implements ServerInterceptor {
         StatusRuntimeException refusal =
                 Failures.status(
                         Code.UNAVAILABLE,
-                        "this member has just stood still for longer than the call's timeout; not done",
+                        "this member has just stood still for longer than the call's timeout;"
+                                + " not done",
                         Failures.notDone(ErrorReason.OVERLOADED)
                                 .setRetryAfterMs(Failures.RETRY_AFTER_MS));
         call.close(refusal.getStatus(), refusal.getTrailers());
