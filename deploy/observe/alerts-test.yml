@@ -659,3 +659,240 @@ tests:
     alert_rule_test:
       - alertname: QuorateVersionsDiffer
         eval_time: 70m
+  - name: QuorateQuorumKeyspaceUnavailable is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_replicas_up{job="pods", instance="n1", keyspace="carts"}'
+        values: "1+0x30"
+      - series: 'quorate_quorum_replicas_needed{job="pods", instance="n1", keyspace="carts"}'
+        values: "2+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateQuorumKeyspaceUnavailable", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateQuorumKeyspaceUnavailable", alertstate="firing", job="pods", instance="n1", keyspace="carts", severity="critical"}'
+            value: 1
+  - name: QuorateQuorumKeyspaceUnavailable is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_replicas_up{job="pods", instance="n1", keyspace="carts"}'
+        values: "2+0x30"
+      - series: 'quorate_quorum_replicas_needed{job="pods", instance="n1", keyspace="carts"}'
+        values: "2+0x30"
+    alert_rule_test:
+      - alertname: QuorateQuorumKeyspaceUnavailable
+        eval_time: 20m
+  - name: QuorateQuorumKeyspaceDegraded is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_replicas_up{job="pods", instance="n1", keyspace="carts"}'
+        values: "2+0x30"
+      - series: 'quorate_quorum_replicas{job="pods", instance="n1", keyspace="carts"}'
+        values: "3+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateQuorumKeyspaceDegraded", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateQuorumKeyspaceDegraded", alertstate="firing", job="pods", instance="n1", keyspace="carts", severity="warning"}'
+            value: 1
+  - name: QuorateQuorumKeyspaceDegraded is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_replicas_up{job="pods", instance="n1", keyspace="carts"}'
+        values: "3+0x14 2+0x15"
+      - series: 'quorate_quorum_replicas{job="pods", instance="n1", keyspace="carts"}'
+        values: "3+0x30"
+    alert_rule_test:
+      - alertname: QuorateQuorumKeyspaceDegraded
+        eval_time: 20m
+  - name: QuorateQuorumReplicaLags is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_missing_writes{job="pods", instance="n1", keyspace="carts", peer="n2"}'
+        values: "20000+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateQuorumReplicaLags", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateQuorumReplicaLags", alertstate="firing", job="pods", instance="n1", keyspace="carts", peer="n2", severity="warning"}'
+            value: 1
+  - name: QuorateQuorumReplicaLags is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_missing_writes{job="pods", instance="n1", keyspace="carts", peer="n2"}'
+        values: "9000+0x30"
+    alert_rule_test:
+      - alertname: QuorateQuorumReplicaLags
+        eval_time: 20m
+  - name: QuorateQuorumDataLost is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_losses_total{job="pods", instance="n1"}'
+        values: "1+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateQuorumDataLost", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateQuorumDataLost", alertstate="firing", job="pods", instance="n1", severity="critical"}'
+            value: 1
+  - name: QuorateQuorumDataLost is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_quorum_losses_total{job="pods", instance="n1"}'
+        values: "0+0x30"
+    alert_rule_test:
+      - alertname: QuorateQuorumDataLost
+        eval_time: 20m
+  - name: QuorateMemberRefused is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_refused{job="pods", instance="n1"}'
+        values: "1+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMemberRefused", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateMemberRefused", alertstate="firing", job="pods", instance="n1", severity="critical"}'
+            value: 1
+  - name: QuorateMemberRefused is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_refused{job="pods", instance="n1"}'
+        values: "0+0x30"
+    alert_rule_test:
+      - alertname: QuorateMemberRefused
+        eval_time: 20m
+  - name: QuorateDiskHangs is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_disk_wal_stalled{job="pods", instance="n1"}'
+        values: "1+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateDiskHangs", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateDiskHangs", alertstate="firing", job="pods", instance="n1", severity="critical"}'
+            value: 1
+  - name: QuorateDiskHangs is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_disk_wal_stalled{job="pods", instance="n1"}'
+        values: "0+0x30"
+    alert_rule_test:
+      - alertname: QuorateDiskHangs
+        eval_time: 20m
+  - name: QuorateHistoryFillsDisk is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_disk_history_high{job="pods", instance="n1"}'
+        values: "1+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateHistoryFillsDisk", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateHistoryFillsDisk", alertstate="firing", job="pods", instance="n1", severity="warning"}'
+            value: 1
+  - name: QuorateHistoryFillsDisk is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_disk_history_high{job="pods", instance="n1"}'
+        values: "0+0x30"
+    alert_rule_test:
+      - alertname: QuorateHistoryFillsDisk
+        eval_time: 20m
+  - name: QuorateMemberDown is raised in a job that it shares with other programs
+    interval: 1m
+    input_series:
+      - series: 'up{job="pods", instance="n1"}'
+        values: "1+0x4 0+0x25"
+      - series: 'quorate_server_has_leader{job="pods", instance="n1"}'
+        values: "1+0x4 stale"
+      - series: 'up{job="pods", instance="another"}'
+        values: "0+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMemberDown", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateMemberDown", alertstate="firing", job="pods", instance="n1", severity="warning"}'
+            value: 1
+  - name: QuorateNoSpareMember is raised while a refused member runs, beside a whole cluster
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_voters{job="pods", namespace="a", instance="a1"}'
+        values: "3+0x30"
+      - series: 'quorate_server_has_leader{job="pods", namespace="a", instance="a3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="b", instance="b1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="b", instance="b1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="b", instance="b2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="b", instance="b2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="b", instance="b3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="b", instance="b3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_voters{job="pods", namespace="b", instance="b1"}'
+        values: "3+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing", job="pods", namespace="a", severity="critical"}'
+            value: 1
+  - name: QuorateNoSpareMember is raised while a disk hangs
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a2"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a3"}'
+        values: "0+0x30"
+      - series: 'quorate_server_voters{job="pods", namespace="a", instance="a1"}'
+        values: "3+0x30"
+      - series: 'quorate_disk_wal_stalled{job="pods", namespace="a", instance="a3"}'
+        values: "1+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing", job="pods", namespace="a", severity="critical"}'
+            value: 1
+  - name: QuorateNoSpareMember is raised when no member has a leader
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_learner{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_is_mending{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+      - series: 'quorate_server_voters{job="pods", namespace="a", instance="a1"}'
+        values: "3+0x30"
+      - series: 'quorate_server_has_leader{job="pods", namespace="a", instance="a1"}'
+        values: "0+0x30"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing", job="pods", namespace="a", severity="critical"}'
+            value: 1

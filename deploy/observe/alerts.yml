@@ -1,5 +1,6 @@
 # What calls for somebody. Each alert is explained in docs/metrics.md, and each has its cases in
 # alerts-test.yml: promtool test rules alerts-test.yml
+# The job may have any name. The members of a cluster share their labels job and namespace.
 groups:
   - name: quorate
     rules:
@@ -27,9 +28,48 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} or a follower of it is {{ $value | humanize }} entries behind in {{ $labels.keyspace }}"
+      - alert: QuorateQuorumKeyspaceUnavailable
+        expr: >-
+          quorate_quorum_replicas_up < quorate_quorum_replicas_needed
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reaches {{ $value }} replicas of {{ $labels.keyspace }}, too few for its reads or writes"
+      - alert: QuorateQuorumKeyspaceDegraded
+        expr: >-
+          quorate_quorum_replicas_up < quorate_quorum_replicas
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica of {{ $labels.keyspace }} is dead or still joining, as {{ $labels.instance }} sees it"
+      - alert: QuorateQuorumReplicaLags
+        expr: >-
+          quorate_quorum_missing_writes > 10000
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} lacks {{ $value | humanize }} writes of {{ $labels.keyspace }}"
+      - alert: QuorateQuorumDataLost
+        expr: >-
+          increase(quorate_quorum_losses_total[1h]) > 0 or (quorate_quorum_losses_total > 0 unless quorate_quorum_losses_total offset 1h)
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has lost rows of a quorum keyspace: its disk is not to be trusted"
+      - alert: QuorateMemberRefused
+        expr: >-
+          quorate_server_is_refused == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has lost its data directory and takes no part in the cluster"
       - alert: QuorateMemberDown
         expr: >-
-          up{job="quorate"} == 0
+          up{job=~".*quorate.*"} == 0
+          or (up == 0 and on (job, instance) last_over_time({__name__=~"quorate_server_(info|has_leader)"}[1d]))
         for: 30s
         labels:
           severity: warning
@@ -38,10 +78,15 @@ groups:
       - alert: QuorateNoSpareMember
         expr: >-
           (
-            sum by (job) (quorate_server_is_learner{job="quorate"} + quorate_server_is_mending{job="quorate"} == bool 0)
-              <= floor(max by (job) (quorate_server_voters{job="quorate"}) / 2) + 1
+            sum by (job, namespace) (
+              (quorate_server_is_learner + quorate_server_is_mending == bool 0)
+                unless quorate_server_has_leader == 0
+                unless quorate_disk_wal_full == 1
+                unless quorate_disk_wal_stalled == 1
+            )
+            or 0 * max by (job, namespace) (quorate_server_voters)
           )
-          and on (job) max by (job) (quorate_server_voters{job="quorate"}) >= 3
+          <= floor((max by (job, namespace) (quorate_server_voters) >= 3) / 2) + 1
         for: 5m
         labels:
           severity: critical
@@ -133,6 +178,22 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has no room for its journal and refuses writes"
+      - alert: QuorateDiskHangs
+        expr: >-
+          quorate_disk_wal_stalled == 1
+        for: 10s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} completes no writes"
+      - alert: QuorateHistoryFillsDisk
+        expr: >-
+          quorate_disk_history_high == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "History takes much of the disk of {{ $labels.instance }}"
       - alert: QuorateJournalDamaged
         expr: >-
           quorate_repair_journal_holes_total > 0 or quorate_server_is_mending == 1
@@ -210,7 +271,7 @@ groups:
           summary: "{{ $labels.instance }} is behind what its clients have seen"
       - alert: QuorateVersionsDiffer
         expr: >-
-          count by (job) (count by (job, version) (quorate_server_info)) > 1
+          count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1
         for: 1h
         labels:
           severity: info

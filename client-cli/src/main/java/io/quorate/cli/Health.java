@@ -12,6 +12,7 @@ import io.quorate.client.core.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether a cluster serves its clients, and what is wrong with its members.
@@ -24,6 +25,8 @@ record Health(boolean serves, String leader, List<String> problems) {
 
     /** A sound member of a busy cluster lacks the writes that are on their way to it. */
     private static final long LAG_REVISIONS_MAX = 10_000;
+
+    private static final String LOST_DISK = "has lost its data directory";
 
     /**
      * Asks for a linearizable read first. It waits for an election that is under way, and it
@@ -44,7 +47,7 @@ record Health(boolean serves, String leader, List<String> problems) {
         String leader = best.map(MemberStatus::leader).orElse("");
         boolean serves = problems.isEmpty() && !leader.isEmpty();
         for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
-            problem(member.id(), statuses, confirmed).ifPresent(problems::add);
+            problems.addAll(problems(member.id(), roll, confirmed));
         }
         List<String> answering =
                 best.stream()
@@ -58,7 +61,7 @@ record Health(boolean serves, String leader, List<String> problems) {
         for (GroupView group : GroupView.ask(client, roll)) {
             if (group.number() != Groups.FIRST) problems.addAll(problems(group, answering));
         }
-        return new Health(serves, leader, List.copyOf(problems));
+        return new Health(serves, leader, problems.stream().distinct().toList());
     }
 
     /**
@@ -71,13 +74,28 @@ record Health(boolean serves, String leader, List<String> problems) {
         return client.with(latest).keyspace(keyspace).get(Bytes.utf8("any")).header().revision();
     }
 
-    private static Optional<String> problem(
-            String id, List<MemberStatus> statuses, long confirmed) {
+    private static List<String> problems(String id, Roll roll, long confirmed) {
         Optional<MemberStatus> own =
-                statuses.stream().filter(each -> each.header().node().equals(id)).findFirst();
-        if (own.isEmpty()) return Optional.of(id + " does not answer");
+                roll.statuses().stream()
+                        .filter(each -> each.header().node().equals(id))
+                        .findFirst();
+        if (own.isEmpty()) return List.of(id + whyNoStatus(id, roll));
         long lag = confirmed - own.get().header().revision();
-        return trouble(own.get().role(), own.get().leader(), lag).map(what -> id + what);
+        return Stream.concat(
+                        trouble(own.get().role(), own.get().leader(), lag).stream(),
+                        own.get().problems().stream().map(what -> " " + what))
+                .map(what -> id + what)
+                .toList();
+    }
+
+    /** A member that refuses to give its status says why. A lost disk has no reason of its own. */
+    private static String whyNoStatus(String id, Roll roll) {
+        for (Roll.Said said : roll.said()) {
+            if (said.failure().isEmpty() || !roll.nameOf(said).equals(Optional.of(id))) continue;
+            if (said.failure().get().reason() == Reason.STATE_UNSOUND) return " has wrong data";
+            if (said.problem().contains(LOST_DISK)) return " " + LOST_DISK;
+        }
+        return " does not answer";
     }
 
     /** What is wrong in another group than 1, with the members that answer. */

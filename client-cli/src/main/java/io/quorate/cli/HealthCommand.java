@@ -12,15 +12,15 @@ import java.io.IOException;
         description = "Tells by its exit code whether the cluster serves its clients.",
         footer = {
             "",
-            "kvctl asks for a linearizable read, and for the status of each member. It writes",
-            "nothing, so it does not notice full disks. The first word of the answer is:",
+            "kvctl asks for a linearizable read, and for the status of each member, which covers",
+            "its disk, its groups and its quorum keyspaces. The first word of the answer is:",
             "  healthy       a majority confirms a leader, and all members follow it: exit code 0",
-            "  degraded      the same, but a member is down or cut off: 0, or 1 with --all",
+            "  degraded      the same, but a member is down, behind or unfit: 0, or 1 with --all",
             "  unavailable   no majority confirmed a leader within --timeout: 3",
             "",
             "Examples:",
             "  kvctl health --timeout 1m     wait up to a minute for the cluster",
-            "  kvctl health --all            before you stop the next member"
+            "  kvctl health --all            check that no member has a problem"
         })
 final class HealthCommand extends Subcommand {
 

@@ -30,8 +30,32 @@ class ConsolePaxosIT {
                 browser.await(textOf("notice") + ".includes('if the leader fails, writes stop')");
                 showFiveVoters(browser, 3, "candidate");
                 browser.await(textOf("notice") + ".includes('Until 4 do')");
+
+                showRingAndLongRevision(browser);
+                browser.await(textOf("notice") + ".includes('Writes go on in carts')");
+                String number = "document.getElementById('n-revision')";
+                browser.await(number + ".textContent === '123,456,789,012,345'");
+                browser.await(number + ".clientHeight < 40");
+                browser.await(number + ".scrollWidth <= " + number + ".clientWidth");
+                browser.screenshot(directory.resolve("no-majority.png"));
             }
         }
+    }
+
+    /** From now on the page also reads a quorum keyspace with W=1. */
+    private static void showRingAndLongRevision(Chromium browser) {
+        browser.evaluate(
+                """
+                window.five = JSON.parse, JSON.parse = text => {
+                  const now = five(text);
+                  now.members?.forEach(member => member.revision = 123456789012345);
+                  now.rings = [{number: 2, keyspace: 'carts', copies: 3, r: 1, w: 1, hints: 0,
+                    conflict: 'siblings',
+                    replicas: ['m0', 'm3', 'm4'].map(id => ({id, condition: 'serving'}))}];
+                  return now;
+                }
+                """
+                        .replace('\n', ' '));
     }
 
     /** From now on the page reads five copies of the member, with a write quorum of two. */

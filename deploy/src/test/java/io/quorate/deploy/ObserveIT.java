@@ -161,7 +161,10 @@ class ObserveIT {
                 .filter(expression -> !expression.startsWith("ALERTS"))
                 .map(
                         expression ->
-                                expression.replace("$__rate_interval", "1m").replace("$node", ".*"))
+                                expression
+                                        .replace("$__rate_interval", "1m")
+                                        .replace("$job", "quorate")
+                                        .replace("$node", ".*"))
                 .toList();
     }
 

@@ -29,18 +29,23 @@ final class RottenRow {
      * @param prefix what the value's key begins with
      */
     static void flip(KvdProcess node, String prefix) throws IOException, RocksDBException {
-        flip(node, "latest", row -> row.contains(prefix));
+        flip(node.dataDir().resolve("store"), "latest", row -> row.contains(prefix));
     }
 
     /** Flips the last bit of what the node takes its state to come to. */
     static void flipDigest(KvdProcess node) throws IOException, RocksDBException {
-        flip(node, "default", "d"::equals);
+        flip(node.dataDir().resolve("store"), "default", "d"::equals);
     }
 
-    private static void flip(KvdProcess node, String family, Predicate<String> isMeant)
+    /** The same in a further group. */
+    static void flipDigest(KvdProcess node, int group) throws IOException, RocksDBException {
+        flip(node.dataDir().resolve("groups/" + group), "default", "d"::equals);
+    }
+
+    private static void flip(Path states, String family, Predicate<String> isMeant)
             throws IOException, RocksDBException {
         RocksDB.loadLibrary();
-        String store = live(node.dataDir().resolve("store")).toString();
+        String store = live(states).toString();
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         try (var options = new Options()) {
             for (byte[] name : RocksDB.listColumnFamilies(options, store)) {

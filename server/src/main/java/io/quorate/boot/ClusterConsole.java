@@ -177,7 +177,10 @@ final class ClusterConsole implements Console {
                 .field("digest", said.digest())
                 .field("phase", said.phase())
                 .field("writeQuorum", said.writeQuorum())
-                .field("version", said.version());
+                .field("version", said.version())
+                .list("problems");
+        said.problems().forEach(json::element);
+        json.endList();
     }
 
     @Override

@@ -35,7 +35,7 @@ final class Entrance implements Belonging.Owner {
     private final EventLoop eventLoop;
     private final Happenings happenings;
     private final Set<WatchHub> watches = new LinkedHashSet<>();
-    private Footing current;
+    private volatile Footing current;
 
     Entrance(
             KvdConfig config,
@@ -62,6 +62,11 @@ final class Entrance implements Belonging.Owner {
                         this);
         say(belonging.footing());
         return belonging;
+    }
+
+    /** Whether the other members refuse this node. Any thread may ask. */
+    boolean isRefused() {
+        return current instanceof Footing.Refused;
     }
 
     /** Takes the watches of a group, which show its state too. */

@@ -2,6 +2,7 @@ package io.quorate.boot;
 
 import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.core.engine.Members;
+import io.quorate.replica.node.StartupGate.Progress;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +19,12 @@ interface Hosted {
 
     /** Whether it has completed the last change of the cluster's members. On the loop. */
     boolean hasFollowed(Members cluster);
+
+    /** How far it has caught up since this node started. On the loop. */
+    Progress progress();
+
+    /** Whether its keyspace can be read or written through this node. On the loop. */
+    boolean canServe();
 
     /** Whether its store takes no writes until this node is started again. */
     boolean isStoppedByQuota();

@@ -19,12 +19,15 @@ import io.quorate.replica.Arrival;
 import io.quorate.replica.ChangeAnswer;
 import io.quorate.replica.Failure;
 import io.quorate.replica.Replica;
+import io.quorate.replica.ReplicaHealth;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.ReplicaStatus;
 import io.quorate.replica.Standing;
 import io.quorate.replica.StateWork;
+import io.quorate.replica.node.CatchUpCheck;
 import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.Shares;
+import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 
@@ -51,6 +54,7 @@ final class HostedGroup implements Hosted {
     private final Replica replica;
     private final Glimpse<ReplicaStatus> status;
     private final ServedGroup served;
+    private final CatchUpCheck catchUp;
     private final DigestMetrics.OfGroup digests;
 
     HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
@@ -97,6 +101,7 @@ final class HostedGroup implements Hosted {
                 new Replica(
                         self, id, engine, state, ports, node.budgets().limits(), shares.rates());
         this.status = new Glimpse<>(node.eventLoop(), replica::status);
+        this.catchUp = new CatchUpCheck(replica, engine.bearings(), mailbox::post);
         this.served =
                 new ServedGroup(
                         id,
@@ -123,6 +128,21 @@ final class HostedGroup implements Hosted {
     @Override
     public Optional<RocksFigures> storeFigures() {
         return stores.figures();
+    }
+
+    /** On the loop. */
+    ReplicaHealth health() {
+        return replica.health();
+    }
+
+    @Override
+    public Progress progress() {
+        return catchUp.progress();
+    }
+
+    @Override
+    public boolean canServe() {
+        return engine.bearings().leader().isPresent() && health() != ReplicaHealth.CORRUPT;
     }
 
     ServedGroup served() {

@@ -6,12 +6,15 @@ import io.quorate.adapter.metrics.RingReading;
 import io.quorate.adapter.rocks.RocksFigures;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.directory.Home;
 import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Recovered;
 import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.node.CatchUpCheck;
+import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.quorum.QuorumPorts;
 import io.quorate.replica.quorum.QuorumResident;
 import io.quorate.replica.quorum.RingStore;
@@ -107,6 +110,18 @@ final class HostedRing implements Hosted {
     /** On the loop. */
     RingReading reading() {
         return new RingReading(id, served.keyspace().name(), resident.status());
+    }
+
+    @Override
+    public Progress progress() {
+        return CatchUpCheck.of(resident.status());
+    }
+
+    @Override
+    public boolean canServe() {
+        RingSettings settings = resident.ring().settings();
+        long up = reading().replicasUp(node.loop().residents().dead());
+        return up >= Math.min(settings.r(), settings.w());
     }
 
     @Override

@@ -66,6 +66,8 @@ final class Hosting implements Steward.Host, Holdings {
     private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
+    private final NodeHealth health;
+
     private volatile Roster wanted;
     private Roster stored;
 
@@ -76,6 +78,7 @@ final class Hosting implements Steward.Host, Holdings {
         this.stored = stored;
         this.wanted = stored;
         this.node = node;
+        this.health = new NodeHealth(this, node);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -250,6 +253,20 @@ final class Hosting implements Steward.Host, Holdings {
             if (hosted instanceof HostedRing ring) rings.add(ring.reading());
         }
         return new Census(groups, rings, liveness);
+    }
+
+    NodeHealth health() {
+        return health;
+    }
+
+    @Override
+    public List<String> problems() {
+        return health.problems();
+    }
+
+    /** The resident of a group or ring, if this node holds it. */
+    Optional<Hosted> find(GroupId group) {
+        return Optional.ofNullable(held.get(group));
     }
 
     /** Where a keyspace lives, unless that is group 1. */

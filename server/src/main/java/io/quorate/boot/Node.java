@@ -199,6 +199,7 @@ public final class Node implements AutoCloseable {
                         hosting::homeOf);
         this.console = new ClusterConsole(config, ownClient, metrics, census, happenings);
 
+        metrics.watchFaults(loop.residents()::isDiskStalled, entrance::isRefused);
         metrics.watch(status().engine().members().ids(), this::status, this::reading);
     }
 
@@ -239,6 +240,7 @@ public final class Node implements AutoCloseable {
                 now -> {
                     posts.handOver();
                     commons.steward().look(now);
+                    hosting.health().check(now);
                     peers.flush();
                 });
         loop.postAll(
@@ -263,9 +265,11 @@ public final class Node implements AutoCloseable {
     }
 
     private HttpServer.Pages pages(KvdConfig config) {
+        var readiness = new Readiness(first.served().arrivals(), loop::run, hosting.health());
         return new HttpServer.Pages(
                 new Liveness(first.served().arrivals()),
-                new Readiness(first.served().arrivals()),
+                readiness,
+                readiness::askForAnyKeyspace,
                 metrics::scrape,
                 console,
                 List.of(

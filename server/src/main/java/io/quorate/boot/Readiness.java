@@ -1,5 +1,7 @@
 package io.quorate.boot;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.quorate.adapter.http.Probe;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.Arrival;
@@ -10,18 +12,34 @@ import io.quorate.replica.Standing;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
-/** Tests with a linearizable read whether clients should use this node. */
+/**
+ * Tests whether clients should use this node: it serves a linearizable read in group 1, its disk
+ * does not hang, and it has caught up after its start.
+ */
 final class Readiness implements Probe {
 
     private final Arrivals arrivals;
+    private final Executor loop;
+    private final NodeHealth health;
 
-    Readiness(Arrivals arrivals) {
+    Readiness(Arrivals arrivals, Executor loop, NodeHealth health) {
         this.arrivals = arrivals;
+        this.loop = loop;
+        this.health = health;
+    }
+
+    /** Also says yes without a majority, if the node can serve some other keyspace. */
+    CompletionStage<Answer> askForAnyKeyspace() {
+        return CompletableFuture.supplyAsync(health::servesOtherKeyspace, loop)
+                .thenCompose(serves -> serves ? completedStage(new Answer.Yes()) : ask());
     }
 
     @Override
     public CompletionStage<Answer> ask() {
+        // A read would wait for a disk that hangs.
+        if (health.isDiskStalled()) return completedStage(new Answer.No(NodeHealth.DISK_HANGS));
         var answer = new CompletableFuture<Answer>();
         arrivals.post(
                 new Arrival.Read(
@@ -29,7 +47,11 @@ final class Readiness implements Probe {
                         new ReadAnswer() {
                             @Override
                             public void serve(KeyValueMachine state, Standing standing) {
-                                answer.complete(new Answer.Yes());
+                                health.confirmFirstGroup();
+                                answer.complete(
+                                        health.whyNotReady()
+                                                .<Answer>map(Answer.No::new)
+                                                .orElseGet(Answer.Yes::new));
                             }
 
                             @Override

@@ -76,6 +76,10 @@ final class HealthReports implements Timed {
         else troubled.put(from, new Received(health, nowNanos + VALID_NANOS));
     }
 
+    ReplicaHealth own() {
+        return own;
+    }
+
     /** A member's health, as far as this node knows. */
     ReplicaHealth of(NodeId member) {
         if (member.equals(self)) return own;

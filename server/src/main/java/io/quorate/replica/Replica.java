@@ -167,6 +167,11 @@ public final class Replica implements Resident {
         return health.of(member).mayLead();
     }
 
+    /** This replica's health after its last turn. On the loop. */
+    public ReplicaHealth health() {
+        return health.own();
+    }
+
     /** Whether the group is divided, as this node or another member has found. On the loop. */
     public boolean isDivided() {
         return digests.isDivided() || health.isDivisionReported();

@@ -21,6 +21,8 @@ import java.util.List;
  * @param writeQuorum how many voters must hold a write, if fewer than a majority; 0 for a majority
  * @param lastTerm the highest term in its log; 0 from an older release. Of two logs, that with the
  *     higher one is newer, and only if these are equal that with the higher {@code lastIndex}
+ * @param problems what is wrong with the member in any group or quorum keyspace, for people. Each
+ *     continues a sentence that begins with its id. Only the status of group 1 has them
  */
 public record MemberStatus(
         String address,
@@ -42,10 +44,11 @@ public record MemberStatus(
         long removedRevision,
         int clusterVersion,
         int writeQuorum,
-        long lastTerm)
+        long lastTerm,
+        List<String> problems)
         implements Answer {
 
-    /** The status of a member that does not name its last term. */
+    /** The status of a member that names neither its last term nor its problems. */
     public MemberStatus(
             String address,
             Header header,
@@ -86,7 +89,8 @@ public record MemberStatus(
                 removedRevision,
                 clusterVersion,
                 writeQuorum,
-                0);
+                0,
+                List.of());
     }
 
     /** The status in a group that writes to a majority. */

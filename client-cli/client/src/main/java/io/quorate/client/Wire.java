@@ -209,7 +209,8 @@ final class Wire {
                 response.getRemovedRevision(),
                 Math.max(response.getClusterVersion(), 1),
                 response.getWriteQuorum(),
-                response.getLastTerm());
+                response.getLastTerm(),
+                List.copyOf(response.getProblemsList()));
     }
 
     static MemberStatus.Role role(io.quorate.v1.Role role) {

@@ -16,6 +16,9 @@ public interface Holdings {
     /** The members' zones, as far as this node knows them. */
     Zones zones();
 
+    /** What is wrong with this node, each as the words that follow its name in a sentence. */
+    List<String> problems();
+
     /** The consensus groups that this node holds, ascending. */
     List<ServedGroup> groups();
 

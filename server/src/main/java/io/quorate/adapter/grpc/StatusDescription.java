@@ -71,6 +71,7 @@ final class StatusDescription {
             response.addMembers(describe(member, engine));
         }
         for (NodeId removed : engine.members().removed()) response.addRemovedIds(removed.name());
+        if (group.id().isFirst()) response.addAllProblems(holdings.problems());
         return response.build();
     }
 

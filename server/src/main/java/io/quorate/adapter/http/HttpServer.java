@@ -43,12 +43,18 @@ public final class HttpServer implements AutoCloseable {
      *
      * @param live whether the process should be left running; needs no quorum
      * @param ready whether clients should use this node
+     * @param readyForAny the same, for clients of whatever keyspace it can serve
      * @param metrics in the Prometheus text format, version 0.0.4
      * @param console the data of the console's page
      * @param names the names of this node, in lower case; any address is accepted too
      */
     public record Pages(
-            Probe live, Probe ready, Page metrics, Console console, List<String> names) {}
+            Probe live,
+            Probe ready,
+            Probe readyForAny,
+            Page metrics,
+            Console console,
+            List<String> names) {}
 
     /**
      * Opens the server.

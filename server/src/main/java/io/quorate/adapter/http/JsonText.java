@@ -55,6 +55,13 @@ public final class JsonText {
         return this;
     }
 
+    /** A text that is an element of a list. */
+    public JsonText element(String value) {
+        separate();
+        quote(value);
+        return this;
+    }
+
     /** A whole number. */
     public JsonText field(String name, long value) {
         name(name);

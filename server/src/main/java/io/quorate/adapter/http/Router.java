@@ -22,10 +22,11 @@ final class Router {
             """
             Quorate, one node.
 
-            /livez    200 while this process is to be left running; needs no quorum
-            /readyz   200 while a linearizable read works here
-            /metrics  for Prometheus
-            /console  for people\
+            /livez       200 while this process is to be left running; needs no quorum
+            /readyz      200 while a linearizable read works here, once this node has caught up
+            /readyz/any  the same, and also without a majority while some keyspace works here
+            /metrics     for Prometheus
+            /console     for people\
             """;
 
     private final HttpServer.Pages pages;
@@ -79,6 +80,7 @@ final class Router {
             case "/" -> now(Reply.plain(HttpResponseStatus.OK, INDEX));
             case "/livez" -> probe(pages.live());
             case "/readyz" -> probe(pages.ready());
+            case "/readyz/any" -> probe(pages.readyForAny());
             case "/metrics" -> now(Reply.metrics(pages.metrics().text()));
             default -> now(Reply.plain(HttpResponseStatus.NOT_FOUND, INDEX));
         };

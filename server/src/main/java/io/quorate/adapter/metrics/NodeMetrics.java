@@ -97,6 +97,22 @@ public final class NodeMetrics implements AutoCloseable {
         droppedLines("rate", suppressed);
     }
 
+    /**
+     * Connects what keeps a node that answers from working.
+     *
+     * @param isRefused whether the other members know it by a data directory that it has lost
+     */
+    public void watchFaults(BooleanSupplier isDiskStalled, BooleanSupplier isRefused) {
+        meters.gauge(
+                "quorate.disk.wal.stalled",
+                "1 while the disk hangs: records have waited a second, and none became durable",
+                () -> isDiskStalled.getAsBoolean() ? 1 : 0);
+        meters.gauge(
+                "quorate.server.is.refused",
+                "1 if this node has lost its data directory, and takes no part in the cluster",
+                () -> isRefused.getAsBoolean() ? 1 : 0);
+    }
+
     /** Connects the warning that history fills the disk. */
     public void watchHistory(BooleanSupplier isHigh) {
         meters.gauge(
@@ -131,7 +147,7 @@ public final class NodeMetrics implements AutoCloseable {
         ServerMetrics.bindTo(meters, this::reading);
         SlotMetrics.bindTo(meters, this::census);
         StoreMetrics.bindTo(meters, tables, () -> reading().store());
-        RingMetrics.bindTo(meters, tables, () -> census().rings());
+        RingMetrics.bindTo(meters, tables, this::census);
         peers.members(members);
     }
 

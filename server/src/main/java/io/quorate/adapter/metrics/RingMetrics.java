@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Tags;
 import io.quorate.core.dynamo.Condition;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.dynamo.RingStatus.Count;
+import io.quorate.core.swim.Verdict;
 
 import java.util.List;
 import java.util.Locale;
@@ -19,12 +20,19 @@ final class RingMetrics {
 
     private RingMetrics() {}
 
-    static void bindTo(Meters meters, Tables tables, Supplier<List<RingReading>> rings) {
+    static void bindTo(Meters meters, Tables tables, Supplier<Census> census) {
+        Supplier<List<RingReading>> rings = () -> census.get().rings();
         tables.of(PREFIX, rings::get, RingMetrics::labels)
                 .flag(
                         "serving",
                         "1 if this node is a replica that counts toward R and W",
                         ring -> ring.status().condition() == Condition.SERVING)
+                .gauge("replicas", "Its replicas", ring -> ring.status().ring().replicas().size())
+                .gauge(
+                        "replicas.up",
+                        "Those that are not dead, and count toward R and W",
+                        ring -> ring.replicasUp(census.get().liveness().all(Verdict.DEAD)))
+                .gauge("replicas.needed", "The larger of R and W", RingReading::replicasNeeded)
                 .gauge("keys", "Keys on this node", ring -> ring.status().keys())
                 .gauge(
                         "keys.with.siblings",

@@ -137,6 +137,8 @@ final class Comparing {
     private RingStatus.Peer status(NodeId peer) {
         Dots its = of(peer).map(Report::seen).orElse(vouched.getOrDefault(peer, Dots.NONE));
         long lacks = site.draft.shown().clock().listed().without(its).size();
-        return new RingStatus.Peer(peer, of(peer).map(Report::condition), lacks);
+        Dots offered = of(peer).map(it -> it.seen().without(it.unlisted())).orElse(Dots.NONE);
+        boolean isAhead = !site.draft.shown().clock().seen().covers(offered);
+        return new RingStatus.Peer(peer, of(peer).map(Report::condition), lacks, isAhead);
     }
 }

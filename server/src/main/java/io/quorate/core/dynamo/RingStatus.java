@@ -57,8 +57,9 @@ public record RingStatus(
     /**
      * @param condition as it last reported; empty if it has not
      * @param lacks how many of the listed writes it has not reported
+     * @param isAhead whether it has reported writes that this member has yet to fetch
      */
-    public record Peer(NodeId node, Optional<Condition> condition, long lacks) {}
+    public record Peer(NodeId node, Optional<Condition> condition, long lacks, boolean isAhead) {}
 
     public enum Count {
         /** Rows that reads sent to replicas that had answered with less. */

@@ -99,6 +99,16 @@ public final class Residents implements Mailboxes {
         };
     }
 
+    /** Whether the journal has room for new entries. */
+    public boolean hasRoom() {
+        return hasRoom;
+    }
+
+    /** The members that the failure detector takes for dead. */
+    public SortedSet<NodeId> dead() {
+        return liveness.map(Arrival.Liveness::dead).orElse(Collections.emptySortedSet());
+    }
+
     /** Whether the disk hangs. Any thread may ask. */
     public boolean isDiskStalled() {
         return isDiskStalled;

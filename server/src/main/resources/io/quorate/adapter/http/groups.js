@@ -18,6 +18,11 @@ function groupRow(group, now, before) {
   return row;
 }
 
+// The keyspaces of further groups that have a leader, as far as they stand out.
+export function writableGroups(now) {
+  return now.groups.standingOut.filter(one => one.keyspace && TONES[one.health]).map(one => one.keyspace);
+}
+
 // A sentence about the worst of the further groups if it does not serve; otherwise undefined.
 export function troubleOfGroups(now) {
   const worst = now.groups.standingOut.find(one => one.keyspace && !TONES[one.health]);

@@ -1,7 +1,7 @@
 // Shows the members, and the condition of the cluster.
 
-import {troubleOfGroups} from "./groups.js";
-import {troubleOfRings} from "./rings.js";
+import {troubleOfGroups, writableGroups} from "./groups.js";
+import {troubleOfRings, writableRings} from "./rings.js";
 import {byId, cell, element, milliseconds, rate, rowOf, seconds, size, whole, write} from "./text.js";
 
 // A digest describes a state after one entry. So the page compares two members' digests of the same
@@ -45,6 +45,11 @@ function memberRow(member, commit, node) {
   if (member.id === node) row.firstChild.append(" ", element("small", "", "this node"));
   const role = cell(row, "");
   role.append(element("span", "pill " + tone(member), member.up ? member.role : "down"));
+  if (member.problems?.length) {
+    const pill = element("span", "pill warn", member.problems[0] + (member.problems.length > 1 ? " …" : ""));
+    pill.title = member.problems.join("; ");
+    role.append(" ", pill);
+  }
   cell(row, member.liveness, "liveness " + member.liveness);
   if (!member.up) {
     const why = cell(row, member.why);
@@ -80,8 +85,29 @@ function quorums(members, voters) {
   return {toWrite, toElect: Math.max(majority, voters - toWrite + 1)};
 }
 
+// The first few of a list, for a sentence.
+function some(all, separator) {
+  return all.slice(0, 3).join(separator) + (all.length > 3 ? `${separator}and ${all.length - 3} more` : "");
+}
+
+// What clients can do while group 1 lacks its quorum.
+function withoutQuorum(now) {
+  if (now.groups.held < 2 && now.rings.length === 0) {
+    return "the cluster takes no writes, and you can read only what this node has.";
+  }
+  const writable = [...writableRings(now), ...writableGroups(now)];
+  return "the keyspaces of group 1 cannot be written, and you can read only what this node has of them."
+    + (writable.length ? ` Writes go on in ${some(writable, ", ")}.` : "");
+}
+
+function writeNumber(id, text) {
+  write(id, text, "number");
+  byId(id).style.setProperty("--characters", text.length);
+}
+
 // The condition of the cluster in a word, and a sentence that says what it means for clients.
-function judged(members, leader, trouble) {
+function judged(now, members, leader) {
+  const trouble = troubleOfGroups(now) || troubleOfRings(now);
   const voters = members.filter(one => one.standing === "voter");
   const down = members.filter(one => !one.up);
   const votersUp = voters.filter(one => one.up).length;
@@ -89,7 +115,7 @@ function judged(members, leader, trouble) {
   const needed = leader ? toWrite : toElect;
   const isQuorate = votersUp >= needed;
   const missing = `Only ${votersUp} of ${voters.length} voters ${votersUp === 1 ? "answers" : "answer"}. `
-    + `Until ${needed} do, the cluster takes no writes, and you can read only what this node has.`;
+    + `Until ${needed} do, ${withoutQuorum(now)}`;
   if (!leader) {
     return ["no leader", "bad", isQuorate
       ? "The members elect a leader. Writes and latest reads wait until one leads."
@@ -100,6 +126,11 @@ function judged(members, leader, trouble) {
     return ["states differ", "bad", `The members hold different states at entry ${whole(compared.entry)}.`];
   }
   if (trouble) return ["partly down", "bad", trouble];
+  const problems = members.flatMap(one => (one.problems ?? []).map(what => `${one.id} ${what}`));
+  if (problems.length) {
+    const silent = down.map(one => `${one.id} does not answer`);
+    return ["degraded", "warn", some([...silent, ...problems], "; ") + "."];
+  }
   if (down.length) {
     const spare = votersUp - toElect;
     const next = votersUp > toWrite ? "the leader" : "another";
@@ -122,11 +153,11 @@ export function showMembers(now, before) {
   write("n-leader", leader ? leader.id : "none", leader ? "" : "bad");
   const round = now.roundWord[0].toUpperCase() + now.roundWord.slice(1);
   for (const id of ["round-title", "round-column"]) byId(id).textContent = round;
-  write("n-term", whole(most(one => one.term)));
-  write("n-revision", whole(revision));
+  writeNumber("n-term", whole(most(one => one.term)));
+  writeNumber("n-revision", whole(revision));
   if (before && now.at > before.at) {
     const earlier = Math.max(0, ...before.members.filter(one => one.up).map(one => one.revision));
-    write("n-rate", rate(Math.max(0, revision - earlier) * 1000 / (now.at - before.at)));
+    writeNumber("n-rate", rate(Math.max(0, revision - earlier) * 1000 / (now.at - before.at)));
   }
   write("n-up", `${up.length} of ${members.length}`, up.length < members.length ? "warn" : "");
   const states = compared.isAlike ? "alike" : "differ";
@@ -134,7 +165,7 @@ export function showMembers(now, before) {
   byId("n-states").title = compared.entry ? `compared at entry ${whole(compared.entry)}` : "";
   byId("cluster").textContent = `cluster ${now.cluster} · seen by ${now.node}`;
   document.title = `Quorate · ${now.node}`;
-  const [word, tint, sentence] = judged(members, leader, troubleOfGroups(now) || troubleOfRings(now));
+  const [word, tint, sentence] = judged(now, members, leader);
   write("state", word, "pill live " + tint);
   write("notice", sentence, tint);
   byId("notice").hidden = sentence === "";

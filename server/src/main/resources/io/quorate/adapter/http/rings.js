@@ -28,6 +28,13 @@ function ringRow(ring, now, before) {
   return row;
 }
 
+// The keyspaces that have enough replicas for a write.
+export function writableRings(now) {
+  const answers = replica => now.members.some(one => one.id === replica.id && one.up);
+  const serving = ring => ring.replicas.filter(replica => !obstacle(replica, now) && answers(replica)).length;
+  return now.rings.filter(ring => serving(ring) >= ring.w).map(ring => ring.keyspace);
+}
+
 // A sentence about the first keyspace that has too few replicas; undefined if none has.
 export function troubleOfRings(now) {
   const serving = ring => ring.replicas.filter(replica => !obstacle(replica, now)).length;

@@ -40,7 +40,8 @@ class ConsoleChangesTest {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        new HttpServer.Pages(NEVER, NEVER, () -> "", new Changing(), List.of("h")),
+                        new HttpServer.Pages(
+                                NEVER, NEVER, NEVER, () -> "", new Changing(), List.of("h")),
                         new HttpLimits(8, LONG, LONG));
     }
 
@@ -97,7 +98,7 @@ class ConsoleChangesTest {
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         new HttpServer.Pages(
-                                NEVER, NEVER, () -> "", new EchoingConsole(), List.of("h")),
+                                NEVER, NEVER, NEVER, () -> "", new EchoingConsole(), List.of("h")),
                         new HttpLimits(8, LONG, LONG));
         assertEquals(
                 "{\"outcome\":\"not done\",\"why\":\"" + asked + "\"}",

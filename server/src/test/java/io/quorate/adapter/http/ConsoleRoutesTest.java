@@ -65,7 +65,7 @@ class ConsoleRoutesTest {
     private static HttpServer serve(Console console) throws CannotListen {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                new HttpServer.Pages(NEVER, NEVER, () -> "", console, List.of("h")),
+                new HttpServer.Pages(NEVER, NEVER, NEVER, () -> "", console, List.of("h")),
                 new HttpLimits(64, LONG, LONG));
     }
 

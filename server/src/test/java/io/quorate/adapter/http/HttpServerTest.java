@@ -271,7 +271,8 @@ class HttpServerTest {
     }
 
     private HttpServer.Pages pages() {
-        return new HttpServer.Pages(live, ready, metrics, new EchoingConsole(), List.of("h"));
+        return new HttpServer.Pages(
+                live, ready, ready, metrics, new EchoingConsole(), List.of("h"));
     }
 
     private HttpServer open() throws CannotListen {

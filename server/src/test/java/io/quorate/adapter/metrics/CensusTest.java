@@ -29,6 +29,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -153,12 +154,14 @@ final class CensusTest {
                         Zones.NONE);
         var counts = new EnumMap<Count, Long>(Count.class);
         for (Count count : Count.values()) counts.put(count, count == Count.READ_REPAIRS ? 9L : 0);
-        var peers = List.of(new RingStatus.Peer(N2, Optional.empty(), 8));
+        var peers = List.of(new RingStatus.Peer(N2, Optional.empty(), 8, false));
         var status = new RingStatus(ring, Condition.SERVING, 1, 2, 3, 4, 5, 6, 7, peers, counts);
         rings.add(new RingReading(new GroupId(101), "carts", status));
         assertEquals(2, read("quorum_keys_with_siblings{keyspace=\"carts\"}"));
         assertEquals(6, read("quorum_hints{keyspace=\"carts\"}"));
         assertEquals(8, read("quorum_missing_writes{keyspace=\"carts\",peer=\"n2\"}"));
+        assertEquals(2, read("quorum_replicas_up{keyspace=\"carts\"}"));
+        assertEquals(1, rings.getFirst().replicasUp(Set.of(N2)));
         rings.clear();
         assertFalse(metrics.scrape().contains("carts"));
         assertEquals(9, read("quorum_read_repairs_total"));

@@ -88,6 +88,7 @@ public final class OwnClient implements AutoCloseable {
             String version,
             String phase,
             int writeQuorum,
+            List<String> problems,
             List<Peer> peers) {}
 
     /** A member's description of another member or of itself. */
@@ -129,6 +130,7 @@ public final class OwnClient implements AutoCloseable {
                 said.getVersion(),
                 word(said.getPhase().name().replace("MEMBERSHIP_", "")),
                 said.getWriteQuorum(),
+                said.getProblemsList(),
                 said.getMembersList().stream().map(OwnClient::peer).toList());
     }
 
