@@ -1,6 +1,12 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.grpc.GrpcServers;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.rocks.RocksBudget;
+import io.quorate.adapter.rocks.RocksLimits;
+import io.quorate.core.PeerShares;
+import io.quorate.core.Share;
 import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.state.LatestCache;
@@ -14,14 +20,51 @@ import io.quorate.replica.watch.WatchLimits;
 import io.quorate.replica.watch.WatchShares;
 
 /**
- * What a node may use, however many groups it holds.
+ * What a node may use, however many groups it holds. Whatever a group or a ring can make grow is a
+ * share of one of these budgets, and counts in one of the sums here.
  *
  * @param limits those of each replica
  * @param shares each group takes {@link Shares#another}
  * @param backups the rate for clients that save snapshots
  */
 record Budgets(
-        Limits limits, RocksBudget stores, Shares shares, ByteRate backups, RingMemory rings) {
+        Limits limits,
+        RocksBudget stores,
+        Shares shares,
+        ByteRate backups,
+        RingMemory rings,
+        Descriptors descriptors) {
+
+    private static final long MIB = 1 << 20;
+
+    /** More than one engine holds, so that a group with a stalled store leaves some. */
+    private static final long UNAPPLIED_BYTES = 72 * MIB;
+
+    private static final long CACHED_ENTRY_BYTES = 16 * MIB;
+
+    /** For each member. These entries are among the two kinds above. */
+    private static final long INFLIGHT_BYTES = 8 * MIB;
+
+    private static final long RING_EDIT_BYTES = 16 * MIB;
+    private static final long RING_REQUEST_BYTES = 24 * MIB;
+    private static final long RING_MESSAGE_BYTES = 16 * MIB;
+
+    /** The heap of one lease or registered client: two entries of maps, and their records. */
+    private static final long LEASE_BYTES = 170;
+
+    /** Leases and registered clients may take this part of the heap. */
+    private static final int LEASE_PART = 11;
+
+    /** A node without groups takes 12 MiB beside its cache. */
+    private static final long RUNTIME_BYTES = 16 * MIB;
+
+    /** A quiet group takes 120 KiB, and a ring 40 KiB. */
+    private static final long GROUP_BYTES = 192 << 10;
+
+    /**
+     * The threads of the JVM and of this node, of which an idle one has 27, without the stores'.
+     */
+    private static final int OWN_THREADS = 64;
 
     static Budgets of(KvdConfig config) {
         KvdConfig.Storage storage = config.storage();
@@ -35,14 +78,61 @@ record Budgets(
         var shares =
                 new Shares(
                         new LatestCache(LatestCache.BYTES_DEFAULT),
-                        LogMemory.defaults(),
+                        new LogMemory(
+                                Share.of(UNAPPLIED_BYTES),
+                                Share.of(CACHED_ENTRY_BYTES),
+                                PeerShares.of(INFLIGHT_BYTES)),
                         WatchShares.of(WatchLimits.defaults()),
-                        Rates.of(limits));
+                        Rates.of(limits, leasesMax(Runtime.getRuntime().maxMemory())));
         return new Budgets(
                 limits,
                 new RocksBudget(Storage.storeLimits(config)),
                 shares,
                 snapshots.newRate(),
-                RingMemory.defaults());
+                new RingMemory(
+                        Share.of(RING_EDIT_BYTES),
+                        Share.of(RING_REQUEST_BYTES),
+                        Share.of(RING_MESSAGE_BYTES)),
+                Descriptors.ofProcess());
+    }
+
+    /** The leases and registered clients of all groups together. */
+    static long leasesMax(long heapBytes) {
+        return heapBytes / LEASE_PART / LEASE_BYTES;
+    }
+
+    /**
+     * The heap that is in use when all budgets are used up at once.
+     *
+     * @param groups consensus groups, with group 1
+     */
+    static long heapBytes(long heapBytesMax, int groups, int rings) {
+        long caches =
+                LatestCache.BYTES_DEFAULT * 17L / 16 // with its index
+                        + CACHED_ENTRY_BYTES
+                        + WatchLimits.defaults().recentBytes()
+                        + GrpcServers.WIRE_EVENT_BYTES_MAX;
+        long ofGroups = UNAPPLIED_BYTES + leasesMax(heapBytesMax) * LEASE_BYTES;
+        long ofRings = RING_EDIT_BYTES + RING_REQUEST_BYTES + RING_MESSAGE_BYTES;
+        return RUNTIME_BYTES
+                + (groups + rings) * GROUP_BYTES
+                + CallMemory.requestBytesMax(heapBytesMax)
+                + caches
+                + Share.heldMax(ofGroups, groups)
+                + Share.heldMax(ofRings, rings);
+    }
+
+    /** The same for the memory outside the heap. */
+    static long directBytes(long directBytesMax, int members, int stores) {
+        long answers = CallMemory.bufferBytesMax(directBytesMax) * 3 / 2; // with early requests
+        long links = (members - 1) * GrpcPeers.LINK_BYTES_MAX;
+        long journal = 2L * Storage.BATCH_BYTES_MAX;
+        long chunks = (long) stores * SnapshotLimits.defaults().chunkBytes();
+        return answers + links + journal + chunks;
+    }
+
+    /** The most threads. Each store has one while it flushes or works on a snapshot. */
+    static int threads(int stores) {
+        return OWN_THREADS + RocksLimits.COMPACTION_THREADS + stores;
     }
 }

@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -68,6 +70,15 @@ final class Hosting implements Steward.Host, Holdings {
 
     private final NodeHealth health;
 
+    /**
+     * Those that found no descriptors at the start. They may have records in the journal, which
+     * only a start reads, and must not begin anew without their votes.
+     */
+    private final Set<GroupId> unopened = new TreeSet<>();
+
+    /** Those whose lack of descriptors is logged. */
+    private final Set<GroupId> reported = new TreeSet<>();
+
     private volatile Roster wanted;
     private Roster stored;
 
@@ -86,7 +97,10 @@ final class Hosting implements Steward.Host, Holdings {
     void begin(HostedGroup first, GroupStorage.Log log) throws IOException, JournalDamaged {
         hold(GroupId.FIRST, first);
         boolean areDeleted = deleteEnded();
-        for (Home home : stored.directory().homes()) hold(home, log);
+        for (Home home : stored.directory().homes()) {
+            if (takesDescriptorsFor(home)) hold(home, log);
+            else unopened.add(home.group());
+        }
         if (!areDeleted) tryAgain();
         node.get().metrics().watchHistory(historyAlarm::isRaised);
         long period = HistoryAlarm.PERIOD.toNanos();
@@ -126,6 +140,7 @@ final class Hosting implements Steward.Host, Holdings {
             stored = next;
             moveOutEnded();
             if (!closeLeaving(AGAIN) || !deleteEnded()) tryAgain();
+            forgetEnded();
             openNew();
         } catch (IOException refused) {
             LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
@@ -178,6 +193,11 @@ final class Hosting implements Steward.Host, Holdings {
     private void openNew() throws JournalDamaged {
         for (Home home : stored.directory().homes()) {
             if (held.containsKey(home.group()) || thread.isShutdown()) continue;
+            if (unopened.contains(home.group())) continue;
+            if (!takesDescriptorsFor(home)) {
+                tryAgain();
+                continue;
+            }
             try {
                 hold(home, GroupStorage.Log.NONE);
             } catch (IOException refused) {
@@ -188,6 +208,43 @@ final class Hosting implements Steward.Host, Holdings {
                 tryAgain();
             }
         }
+    }
+
+    /** Moves descriptors from clients to one more store. Returns false if there are none. */
+    private boolean takesDescriptorsFor(Home home) {
+        Descriptors descriptors = node.get().budgets().descriptors();
+        int stores = held.size() + leaving.size() + 1;
+        if (stores <= descriptors.storesOpenedMax()) {
+            divideDescriptors(stores);
+            if (node.get().servers().connections() <= descriptors.clientConnections(stores))
+                return true;
+        }
+        if (reported.add(home.group())) {
+            LOG.error(
+                    "cannot open group {} of keyspace {}, because this process may open only {}"
+                            + " files: raise its limit (ulimit -n) and restart it",
+                    home.group().value(),
+                    home.keyspace().name(),
+                    descriptors.all());
+        }
+        return false;
+    }
+
+    private void divideDescriptors(int stores) {
+        Budgets budgets = node.get().budgets();
+        node.get().servers().limitConnections(budgets.descriptors().clientConnections(stores));
+        budgets.stores().limitOpenFiles(budgets.descriptors().storeFiles(stores));
+    }
+
+    /** Gives back what is left of ended groups, also of those that were never opened. */
+    private void forgetEnded() {
+        for (GroupId group : List.copyOf(unopened)) {
+            if (!stored.directory().hasEnded(group)) continue;
+            unopened.remove(group);
+            node.get().journal().forget(group);
+        }
+        reported.removeIf(stored.directory()::hasEnded);
+        divideDescriptors(held.size() + leaving.size());
     }
 
     private void hold(Home home, GroupStorage.Log log) throws IOException, JournalDamaged {

@@ -165,7 +165,7 @@ public final class Node implements AutoCloseable {
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
                         steward.rings().before(loop, peers),
-                        Descriptors.ofProcess().clientConnections());
+                        storage.budgets().descriptors().clientConnections(1));
         this.commons =
                 new Commons(
                         config,
@@ -230,7 +230,8 @@ public final class Node implements AutoCloseable {
                             HttpServer.open(
                                     config.addresses().httpListen().toSocketAddress(),
                                     pages(config),
-                                    HttpLimits.of(Descriptors.ofProcess().httpConnections())));
+                                    HttpLimits.of(
+                                            storage.budgets().descriptors().httpConnections())));
         } catch (IOException refused) {
             throw new CannotStart(refused.getMessage(), refused);
         }
@@ -313,7 +314,8 @@ public final class Node implements AutoCloseable {
                 config.advertisePeer().toString(),
                 Version.current(),
                 config.consensus().engine().word(),
-                config.node().zone());
+                config.node().zone(),
+                storage.budgets().descriptors().storesCreatedMax());
     }
 
     /**

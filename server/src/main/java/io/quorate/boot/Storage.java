@@ -47,7 +47,7 @@ record Storage(
      * The largest batch of the journal. In small segments it is a part of the segment, but always
      * large enough for a command.
      */
-    private static final int BATCH_BYTES_MAX = 8 << 20;
+    static final int BATCH_BYTES_MAX = 8 << 20;
 
     /**
      * Opens the data directory, the journal and the store.
@@ -142,7 +142,7 @@ record Storage(
                 config.storage().storeCacheBytes(),
                 config.storage().storeMemtableBytes(),
                 RocksLimits.DEFAULT.backgroundJobs(),
-                Descriptors.ofProcess().storeFiles());
+                Descriptors.ofProcess().storeFiles(1));
     }
 
     /** Closes the state and the directory. The journal's thread closes the journal. */

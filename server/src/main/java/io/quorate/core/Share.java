@@ -34,6 +34,11 @@ public final class Share {
         return new Share(new Budget(max));
     }
 
+    /** The most that so many shares of a budget can hold together. */
+    public static long heldMax(long max, int shares) {
+        return shares == 0 ? 0 : max + (shares - 1) * (max / OWN_PART_DIVISOR);
+    }
+
     /** An empty share of the same budget. */
     public Share another() {
         return new Share(budget);

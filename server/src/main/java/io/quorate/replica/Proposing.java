@@ -4,7 +4,9 @@ import static io.quorate.core.command.Limits.DUE_KEYS_MAX;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
+import io.quorate.core.Share;
 import io.quorate.core.Timed;
+import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
@@ -31,6 +33,7 @@ final class Proposing implements Timed {
     private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
 
     private final KeyValueMachine state;
+    private final Share leases;
     private final Clocking clocking;
 
     private final Observer observer;
@@ -41,7 +44,8 @@ final class Proposing implements Timed {
     /** The number of the replica's own commands that are under way. */
     private int own;
 
-    Proposing(KeyValueMachine state, Clocking clocking, Observer observer) {
+    Proposing(KeyValueMachine state, Share leases, Clocking clocking, Observer observer) {
+        this.leases = leases;
         this.state = state;
         this.clocking = clocking;
 
@@ -118,6 +122,7 @@ final class Proposing implements Timed {
      */
     Optional<Input.Propose> propose(long nowNanos, Optional<Failure> obstacle) {
         clocking.look(nowNanos);
+        leases.hold(state.leasesAndClients());
         if (gathered.isEmpty()) return Optional.empty();
         List<Arrival.Write> taken = gathered;
         gathered = new ArrayList<>();
@@ -150,6 +155,7 @@ final class Proposing implements Timed {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
             Optional<Failure> obstacle =
                     isTimed ? clocking.whyNotTimed(nowNanos) : Optional.empty();
+            if (isTimed && obstacle.isEmpty()) obstacle = whyNoLease(write.command());
             if (reserve.isPresent() && obstacle.isEmpty())
                 obstacle = reserve.get().whyNot(write.command(), size() + admitted.size());
             if (!write.answer().mayBeDone()) obstacle = Optional.of(new Failure.OutOfTurn());
@@ -165,6 +171,19 @@ final class Proposing implements Timed {
             admitted.addFirst(clocking.now(nowNanos, this::own));
         }
         return admitted;
+    }
+
+    /** Each group has its own limit on leases and clients, and all share the heap. */
+    private Optional<Failure> whyNoLease(Bytes command) {
+        if (state.leasesAndClients() < leases.room()) return Optional.empty();
+        boolean addsOne =
+                switch (CommandCodec.decode(command)) {
+                    case Command.GrantLease _, Command.RegisterClient _ -> true;
+                    case Command _ -> CommandCodec.timedPuts(command) > 0;
+                };
+        return addsOne
+                ? Optional.of(new Failure.Overloaded("leases and clients of all groups"))
+                : Optional.empty();
     }
 
     void accepted(LogId first, List<Long> requests) {

@@ -5,12 +5,15 @@ import io.quorate.core.Share;
 import io.quorate.replica.snapshot.ByteRate;
 
 /**
- * How fast a node's replicas together send snapshots and scrub their stores.
+ * How fast a node's replicas together send snapshots and scrub their stores, and how many things
+ * they may keep at once.
  *
  * @param scans the scrubs that are under way
  * @param transfers the snapshots on their way to each member
+ * @param leases the leases and registered clients, which every member keeps in its heap
  */
-public record Rates(ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares transfers) {
+public record Rates(
+        ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares transfers, Share leases) {
 
     /**
      * If all groups sent at once, each would be so slow that the journal gives up the log behind
@@ -23,16 +26,26 @@ public record Rates(ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares
 
     /** For the first replica of a node. */
     public static Rates of(Limits limits) {
+        return of(limits, Integer.MAX_VALUE);
+    }
+
+    /** The same with a limit on the leases and registered clients of all groups. */
+    public static Rates of(Limits limits, long leasesMax) {
         return new Rates(
                 limits.snapshots().newRate(),
                 limits.digests().newScrubRate(),
                 Share.of(SCANS_MAX),
-                PeerShares.of(TRANSFERS_MAX));
+                PeerShares.of(TRANSFERS_MAX),
+                Share.of(leasesMax));
     }
 
     /** For another replica of the same node. */
     public Rates another() {
         return new Rates(
-                snapshots.another(), scrubs.another(), scans.another(), transfers.another());
+                snapshots.another(),
+                scrubs.another(),
+                scans.another(),
+                transfers.another(),
+                leases.another());
     }
 }

@@ -85,7 +85,7 @@ public final class Replica implements Resident {
         this.clocking = new Clocking(bearings, state);
         this.serving = new Serving(bearings, state);
         this.solitude = new Solitude(bearings);
-        this.writes = new Proposing(state, clocking, ports.observer());
+        this.writes = new Proposing(state, rates.leases(), clocking, ports.observer());
         this.removal = new Removal(state, ports.history(), limits.history());
         this.reads = new Reads(serving, ports.observer());
         // The node's other groups wait for the directory in group 1.

@@ -1,10 +1,17 @@
 package io.quorate.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.core.Reason;
 import io.quorate.process.Crowd.Manners;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
@@ -19,6 +26,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +36,7 @@ import java.util.Set;
 class DescriptorsTest {
 
     private static final int FILES = 300;
+    private static final Bytes KEY = Bytes.utf8("k");
     private static final int PUTS = 100;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[500_000]);
 
@@ -50,6 +59,57 @@ class DescriptorsTest {
                     "has refused some",
                     () -> server.metric("quorate_server_connections_refused_total") > 0);
             assertTrue(server.metric("process_open_fds") < FILES);
+        }
+    }
+
+    @Test
+    void groupsBeyondTheLimitAreRefusedAndAMemberThatHasThemStartsAndLosesNothing(
+            @TempDir Path directory) {
+        try (var server = new ServerProcess(directory, 400)) {
+            int made = 0;
+            try (var client = client(server)) {
+                server.await("taking groups", () -> creates(client, "k0"));
+                do client.keyspace("k" + made).put(KEY, KEY);
+                while (creates(client, "k" + ++made));
+                var refusal = assertThrows(KvException.class, () -> create(client, "more"));
+                assertEquals(Reason.KEYSPACE_FULL, refusal.reason());
+                assertTrue(refusal.getMessage().contains("ulimit -n"), refusal::getMessage);
+            }
+            assertEquals(8, made);
+
+            server.restart(FILES);
+            assertTrue(server.log().contains("cannot open group 9 of keyspace k7"), server::log);
+            try (var client = client(server)) {
+                client.keyspaces().delete("k1");
+                client.keyspace("k0").put(KEY, KEY);
+            }
+
+            server.restart(400);
+            try (var client = client(server)) {
+                assertTrue(client.keyspace("k7").get(KEY).kv().isPresent());
+                assertTrue(creates(client, "more"));
+            }
+        }
+    }
+
+    private static KvClient client(ServerProcess server) {
+        var options = RequestOptions.defaults().withTimeout(Duration.ofSeconds(60));
+        return KvClient.builder()
+                .endpoints(List.of(server.clientAddress()))
+                .options(options)
+                .build();
+    }
+
+    private static void create(KvClient client, String name) {
+        client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
+    }
+
+    private static boolean creates(KvClient client, String name) {
+        try {
+            create(client, name);
+            return true;
+        } catch (KvException refused) {
+            return false;
         }
     }
 

@@ -40,7 +40,8 @@ final class ServerProcess implements AutoCloseable {
                     "reads_pending",
                     "session_reads_waiting");
 
-    private final Process process;
+    private final List<String> command = new ArrayList<>();
+    private Process process;
     private final Path log;
     private final int clientPort = FreePorts.take();
     private final int peerPort = FreePorts.take();
@@ -55,9 +56,6 @@ final class ServerProcess implements AutoCloseable {
      */
     ServerProcess(Path directory, int descriptors, String... flags) {
         log = directory.resolve("log");
-        List<String> command = new ArrayList<>();
-        command.addAll(
-                List.of("sh", "-c", "ulimit -n " + descriptors + " && exec \"$@\"", "server"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(launcherOptions());
         command.addAll(
@@ -73,9 +71,27 @@ final class ServerProcess implements AutoCloseable {
         command.addAll(List.of("--http-listen", "127.0.0.1:" + httpPort));
         command.addAll(List.of("--election-timeout", "2s"));
         command.addAll(List.of(flags));
+        start(descriptors);
+    }
+
+    /** Kills it, and starts it again with another limit. */
+    void restart(int descriptors) {
+        process.destroyForcibly().onExit().join();
+        start(descriptors);
+    }
+
+    private void start(int descriptors) {
+        List<String> limited =
+                new ArrayList<>(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "ulimit -n " + descriptors + " && exec \"$@\"",
+                                "server"));
+        limited.addAll(command);
         try {
             process =
-                    new ProcessBuilder(command)
+                    new ProcessBuilder(limited)
                             .redirectErrorStream(true)
                             .redirectOutput(log.toFile())
                             .start();

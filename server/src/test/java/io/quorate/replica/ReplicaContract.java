@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.Share;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Command.Order;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Recovered;
@@ -281,6 +283,7 @@ abstract class ReplicaContract {
         ReplicaCluster cluster = cluster();
         cluster.putSurely("k", "v");
         cluster.leader().post(new Arrival.JournalRoom(false));
+        cluster.leader().liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
         List<WriteRecord> deletes = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             deletes.add(new WriteRecord());
@@ -291,6 +294,32 @@ abstract class ReplicaContract {
         assertEquals(
                 ReservePolicy.DELETES_IN_FLIGHT_MAX,
                 deletes.stream().filter(WriteRecord::isDone).count());
+    }
+
+    @Test
+    void leasesAndClientsOfAllGroupsShareOneLimit() {
+        ReplicaCluster cluster = cluster();
+        cluster.putSurely("k", "v");
+        Share others = cluster.leader().neighbour().leases();
+        others.hold(others.room() - 1);
+        var grant = new Command.GrantLease(0, 1L << 40);
+        assertTrue(write(cluster, grant).isDone());
+        var timed =
+                new Command.Put(
+                        Keyspaces.DEFAULT,
+                        Bytes.utf8("k"),
+                        Bytes.EMPTY,
+                        0,
+                        1L << 40,
+                        Previous.LEFT_OUT);
+        for (Command more : List.of(grant, timed, new Command.RegisterClient(1, Order.ANY))) {
+            assertEquals(
+                    Optional.of(new Failure.Overloaded("leases and clients of all groups")),
+                    write(cluster, more).failure());
+        }
+        assertTrue(write(cluster, new Command.KeepLease(1)).isDone());
+        others.hold(0);
+        assertTrue(write(cluster, grant).isDone());
     }
 
     private static Command.Delete delete(String key) {

@@ -104,7 +104,7 @@ final class ReplicaMember implements Durability, Observer {
             Recovered recovered =
                     journal.recovered(group, state.applied())
                             .withMembers(state.members().orElse(first));
-            rates = Rates.of(limits);
+            rates = Rates.of(limits, 256);
             watches = new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
             var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches);
             Engine engine = engines.apply(recovered);

@@ -22,6 +22,7 @@ import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.relay.HandingOn;
 import io.quorate.adapter.grpc.relay.LeaderLine;
 import io.quorate.adapter.grpc.watch.WatchService;
+import io.quorate.adapter.grpc.watch.WireEvents;
 import io.quorate.core.directory.Directory;
 import io.quorate.replica.Arrivals;
 
@@ -37,7 +38,7 @@ final class GroupServices implements GroupCalls {
     private final HandingOn handingOn;
     private final List<BindableService> services;
 
-    GroupServices(Serving node, LeaderLine line, ServedGroup group) {
+    GroupServices(Serving node, LeaderLine line, WireEvents events, ServedGroup group) {
         EventLoop loop = node.loop();
         GrpcPeers links = node.links();
         Arrivals arrivals = group.arrivals();
@@ -87,7 +88,7 @@ final class GroupServices implements GroupCalls {
                         group.snapshots(),
                         node.backups().another(),
                         System::nanoTime);
-        homes = new Homes(loop, group, node.holdings(), failures);
+        homes = new Homes(loop, group, node.holdings(), failures, links.directory());
         handingOn =
                 new HandingOn(
                         loop,
@@ -105,7 +106,13 @@ final class GroupServices implements GroupCalls {
                         new KeyspacesService(writes, headers, failures, names, homes, recovery),
                         new ClientsService(writes, headers),
                         new WatchService(
-                                arrivals, headers, failures, names, group.watches(), answers),
+                                arrivals,
+                                headers,
+                                failures,
+                                names,
+                                group.watches(),
+                                answers,
+                                events),
                         new LeasesService(arrivals, writes, headers, failures),
                         new HistoryService(writes, headers),
                         new LocksService(locking),

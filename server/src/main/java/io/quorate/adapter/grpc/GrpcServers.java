@@ -33,6 +33,7 @@ import io.quorate.adapter.grpc.transport.ReadsInTurn;
 import io.quorate.adapter.grpc.transport.RefusedUploads;
 import io.quorate.adapter.grpc.transport.Silence;
 import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.watch.WireEvents;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -46,6 +47,9 @@ import java.util.concurrent.TimeUnit;
 
 /** This node's two listeners, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
+
+    /** The heap for encoded events, which the watches of all groups share. */
+    public static final int WIRE_EVENT_BYTES_MAX = 2 << 20;
 
     /** The largest client message, in bytes: the largest command with its envelope. */
     private static final int CLIENT_MESSAGE_BYTES_MAX = Limits.COMMAND_BYTES_MAX + (64 << 10);
@@ -88,6 +92,7 @@ public final class GrpcServers {
     private final Connections clientConnections;
     private final CallMemory memory;
     private final LeaderLine line;
+    private final WireEvents events = new WireEvents(WIRE_EVENT_BYTES_MAX);
 
     private final PeerService fromPeers;
     private final Connections peerConnections = new Connections(PEER_CONNECTIONS_MAX, this::equip);
@@ -215,7 +220,7 @@ public final class GrpcServers {
 
     /** Serves a consensus group from now on. On the loop. */
     public void serve(ServedGroup group) {
-        groups.add(group.id(), new GroupServices(serving, line, group));
+        groups.add(group.id(), new GroupServices(serving, line, events, group));
     }
 
     /** Serves a ring from now on. On the loop. */
@@ -245,6 +250,11 @@ public final class GrpcServers {
     /** The number of open connections of clients. */
     public int connections() {
         return clientConnections.count();
+    }
+
+    /** Sets the limit on clients' connections. Open ones stay. Any thread may call this. */
+    public void limitConnections(int max) {
+        clientConnections.limit(max);
     }
 
     /** The number of refused connections of clients and peers. */

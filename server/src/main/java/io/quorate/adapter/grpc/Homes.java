@@ -3,12 +3,16 @@ package io.quorate.adapter.grpc;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.KeyspaceFailures;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.Home;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
@@ -34,9 +38,19 @@ final class Homes {
     private final ServedGroup group;
     private final Holdings holdings;
     private final Failures failures;
+    private final PeerDirectory peers;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    Homes(EventLoop loop, ServedGroup group, Holdings holdings, Failures failures) {
+    /** The creations that are proposed and not answered. */
+    private int creations;
+
+    Homes(
+            EventLoop loop,
+            ServedGroup group,
+            Holdings holdings,
+            Failures failures,
+            PeerDirectory peers) {
+        this.peers = peers;
         this.loop = loop;
         this.group = group;
         this.holdings = holdings;
@@ -58,6 +72,37 @@ final class Homes {
         Members members = group.bearings().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
         return Members.settled(members.target().voters(), members.target().learners());
+    }
+
+    /**
+     * Keeps room for a new home until its call is answered. Throws the call's status if the limits
+     * of a member leave none, because each member holds every group and ring.
+     */
+    <T> StreamObserver<T> withRoom(String name, StreamObserver<T> call) {
+        if (group.state().keyspaces().named(name).isPresent()) return call;
+        int stores = 1 + group.state().directory().homes().size() + creations;
+        for (NodeId member : group.bearings().members().ids()) {
+            int max = peers.storesMax(member);
+            if (stores >= max && max <= Directory.HOMES_MAX)
+                throw KeyspaceFailures.beyondOpenFiles(member, max - 1);
+        }
+        creations++;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T created) {
+                creations--;
+                Answers.send(call, created);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                creations--;
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     Zones zones() {

@@ -98,12 +98,13 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             Function<Members, Route> placing,
             StreamObserver<KeyspaceResponse> responses) {
         Runnable create =
-                () ->
-                        change(
-                                new Command.CreateHome(
-                                        creation(request), placing.apply(homes.ground())),
-                                request.getContext(),
-                                responses);
+                () -> {
+                    var command =
+                            new Command.CreateHome(
+                                    creation(request), placing.apply(homes.ground()));
+                    var counted = homes.withRoom(request.getName(), responses);
+                    Answers.checked(counted, () -> change(command, request.getContext(), counted));
+                };
         Answers.checked(
                 responses,
                 () -> {

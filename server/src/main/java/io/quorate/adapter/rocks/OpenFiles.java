@@ -1,7 +1,10 @@
 package io.quorate.adapter.rocks;
 
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -9,9 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * for one database. One thread counts and divides; any thread may do the rest.
  */
 final class OpenFiles {
-
-    /** RocksDB takes no lower limit. */
-    private static final int LIMIT_MIN = 20;
 
     /** A limit stays while it is off by less than this part, because a change writes a file. */
     private static final int SLACK_DIVISOR = 4;
@@ -33,16 +33,20 @@ final class OpenFiles {
         }
     }
 
-    private final int max;
+    private volatile int max;
     private final Map<RocksStore, Use> uses = new ConcurrentHashMap<>();
 
     OpenFiles(int max) {
         this.max = max;
     }
 
-    /** The limit for the next store. */
+    void limit(int all) {
+        max = all;
+    }
+
+    /** The limit for the next store. RocksDB opens none with less than the usual. */
     int left() {
-        return Math.max(LIMIT_MIN, max - files());
+        return Math.max(RocksLimits.STORE_FILES_USUAL, max - files());
     }
 
     private int files() {
@@ -61,20 +65,37 @@ final class OpenFiles {
         uses.values().forEach(Use::count);
     }
 
-    /** While there are descriptors for all files, no limit is lowered. */
+    void count(RocksStore store) {
+        Optional.ofNullable(uses.get(store)).ifPresent(Use::count);
+    }
+
+    /**
+     * While there are descriptors for all files, no limit is lowered. The smallest stores come
+     * first, because what they get beyond their part is taken from the others.
+     */
     void divide() {
-        int all = Math.max(1, files());
-        uses.forEach(
-                (store, use) -> {
-                    int due =
-                            Math.clamp(
-                                    (long) max * use.files / all,
-                                    LIMIT_MIN,
-                                    Math.max(LIMIT_MIN, max));
-                    int slack = due / SLACK_DIVISOR;
-                    boolean isTooHigh = all > max && use.limit > due + slack;
-                    boolean isTooLow = use.limit < due - slack;
-                    if ((isTooHigh || isTooLow) && store.limitOpenFiles(due)) use.limit = due;
-                });
+        record Counted(RocksStore store, Use use, int files) {}
+        List<Counted> stores =
+                uses.entrySet().stream()
+                        .map(of -> new Counted(of.getKey(), of.getValue(), of.getValue().files))
+                        .sorted(Comparator.comparingInt(Counted::files))
+                        .toList();
+        long left = max;
+        long files = stores.stream().mapToLong(Counted::files).sum();
+        boolean isShort = files > left;
+        int least =
+                Math.clamp(
+                        left / Math.max(1, stores.size()),
+                        RocksLimits.STORE_FILES_MIN,
+                        RocksLimits.STORE_FILES_USUAL);
+        for (Counted next : stores) {
+            int due = (int) Math.max(least, left * next.files / Math.max(1, files));
+            left -= due;
+            files -= next.files;
+            int slack = due / SLACK_DIVISOR;
+            boolean isTooHigh = isShort && next.use.limit > due + (due > least ? slack : 0);
+            boolean isTooLow = next.use.limit < due - slack;
+            if ((isTooHigh || isTooLow) && next.store.limitOpenFiles(due)) next.use.limit = due;
+        }
     }
 }

@@ -8,7 +8,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -40,11 +42,8 @@ final class RocksBatch implements StoreBatch {
     private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
-
-    /** A bit for each family, by its ordinal. */
-    private int putFamilies;
-
-    private int deleteFamilies;
+    private final Set<Family> putFamilies = EnumSet.noneOf(Family.class);
+    private final Set<Family> deleteFamilies = EnumSet.noneOf(Family.class);
 
     /**
      * A batch for families with these ids, by {@link Family#ordinal}.
@@ -93,16 +92,16 @@ final class RocksBatch implements StoreBatch {
         buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
-        putFamilies = 0;
-        deleteFamilies = 0;
+        putFamilies.clear();
+        deleteFamilies.clear();
     }
 
     boolean putsIn(Family family) {
-        return (putFamilies & 1 << family.ordinal()) != 0;
+        return putFamilies.contains(family);
     }
 
     boolean deletesIn(Family family) {
-        return (deleteFamilies & 1 << family.ordinal()) != 0;
+        return deleteFamilies.contains(family);
     }
 
     /** The batch in RocksDB's form. */
@@ -116,8 +115,8 @@ final class RocksBatch implements StoreBatch {
         buffer[at++] = tag;
         writeSize(familyIds[family.ordinal()]);
         count++;
-        if (tag == FAMILY_VALUE) putFamilies |= 1 << family.ordinal();
-        else deleteFamilies |= 1 << family.ordinal();
+        if (tag == FAMILY_VALUE) putFamilies.add(family);
+        else deleteFamilies.add(family);
     }
 
     private void makeRoom(long more) {

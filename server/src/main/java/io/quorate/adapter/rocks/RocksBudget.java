@@ -113,6 +113,17 @@ public final class RocksBudget {
         thread.execute(files::divide);
     }
 
+    /** Sets how many files all stores may keep open. */
+    public void limitOpenFiles(int max) {
+        files.limit(max);
+    }
+
+    /** A store has new files, however little was written. */
+    void flushed(RocksStore store) {
+        files.count(store);
+        thread.execute(files::divide);
+    }
+
     void closed(RocksStore store) {
         stores.remove(store);
         files.closed(store);

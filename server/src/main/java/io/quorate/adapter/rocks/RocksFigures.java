@@ -49,8 +49,10 @@ public record RocksFigures(
 
     /** The size of the files that hold the history of a consensus group. */
     public long historyBytes() {
-        return families.get(Family.CHANGES.ordinal()).fileBytes()
-                + families.get(Family.HISTORY.ordinal()).fileBytes();
+        return families.stream()
+                .filter(family -> List.of("changes", "history").contains(family.name()))
+                .mapToLong(OfFamily::fileBytes)
+                .sum();
     }
 
     /** The figures of a store; empty if it is closed. */

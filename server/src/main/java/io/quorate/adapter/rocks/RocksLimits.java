@@ -19,6 +19,12 @@ public record RocksLimits(
      */
     public static final int COMPACTION_THREADS = 2;
 
+    /** The descriptors of a store that can keep ten tables open. */
+    public static final int STORE_FILES_USUAL = 20;
+
+    /** Those of a store that keeps two. Nine are its directory, lock, logs and manifest. */
+    public static final int STORE_FILES_MIN = 12;
+
     /** For a node on two shared cores. */
     public static final RocksLimits DEFAULT = new RocksLimits(32L << 20, 40L << 20, 2, 2048);
 

@@ -74,7 +74,7 @@ public final class RocksStore implements Store {
         this.tuning = tuning;
         this.handles = handles;
         this.listener = listener;
-        this.tidying = new Tidying(db, handles);
+        this.tidying = new Tidying(db, this::handle);
         this.familyIds = Arrays.stream(handles).mapToInt(ColumnFamilyHandle::getID).toArray();
     }
 
@@ -189,6 +189,7 @@ public final class RocksStore implements Store {
             long begun = System.nanoTime();
             db.flush(flushOptions, List.of(handles));
             listener.flushed(System.nanoTime() - begun);
+            tuning.budget().flushed(this);
             return true;
         } catch (RocksDBException failure) {
             if (isNoSpace(failure)) return false;
@@ -210,6 +211,7 @@ public final class RocksStore implements Store {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             db.flush(flushOptions, List.of(handles));
             checkpoint.createCheckpoint(directory.toString());
+            tuning.budget().flushed(this);
             checkFiles();
             return true;
         } catch (RocksDBException failure) {

@@ -12,6 +12,7 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -67,13 +68,13 @@ final class Tidying implements AutoCloseable {
 
     private volatile boolean mayHaveSmallFiles = true;
 
-    Tidying(RocksDB db, ColumnFamilyHandle[] handles) {
+    Tidying(RocksDB db, Function<Family, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
         // History first, because its compaction needs next to no space.
         this.families =
                 Stream.of(Family.CHANGES, Family.HISTORY, Family.LATEST, Family.META)
-                        .map(family -> new Passes(family, handles[family.ordinal()]))
+                        .map(family -> new Passes(family, handles.apply(family)))
                         .toList();
         this.changes = families.getFirst();
         // RocksDB makes the flag at its first use, and must have it before a compaction begins.

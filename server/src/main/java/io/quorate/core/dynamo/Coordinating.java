@@ -100,8 +100,10 @@ final class Coordinating {
         if (!site.is(Condition.SERVING) || shutdown.isBegun())
             return Optional.of(Refusals.NOT_SERVING);
         if (isDiskStalled) return Optional.of(Refusals.DISK_STALLED);
-        if (!site.hasRoom()) return Optional.of(Refusals.NO_SPACE);
-        if (!site.takesEdits() || site.holdsTooMuch()) return Optional.of(Refusals.OVERLOADED);
+        if (write.value().isPresent() ? !site.hasRoom() : !site.hasRoomForDeletes())
+            return Optional.of(Refusals.NO_SPACE);
+        if (site.draft.isCongested() || site.holdsTooMuch())
+            return Optional.of(Refusals.OVERLOADED);
         int available = site.neighbours.alive(site.ring().replicas()).size();
         if (write.counting() == Call.Counting.SLOPPY) available += spreading.hintKeepers().size();
         if (available < write.w()) return Optional.of(Refusals.tooFew(available, write.w()));

@@ -11,7 +11,7 @@ import io.quorate.core.Share;
  */
 public record RingMemory(Share unkept, Share held, Share letters) {
 
-    /** For the default heap. */
+    /** For a ring outside a node. */
     public static RingMemory defaults() {
         return new RingMemory(Share.of(32L << 20), Share.of(48L << 20), Share.of(32L << 20));
     }

@@ -55,6 +55,11 @@ public interface Rows {
     /** The size of all rows read so far. Small requests can meet large rows. */
     long bytesRead();
 
+    /** Whether a disk that is full still has room for deletes. */
+    default boolean hasRoomForDeletes() {
+        return true;
+    }
+
     Optional<Hint> hint(Hint.Id id);
 
     /** The first hints for a seat. */

@@ -27,11 +27,16 @@ final class Serving {
 
     /** A joining replica takes the row too, but does not count toward W. */
     void merge(NodeId from, Message.Merge merge) {
-        if (!site.takesRows()) return;
+        if (!site.takesRows() && !(addsNoValue(merge.row()) && site.takesDeletes())) return;
         Merging.Result result = merging.merge(merge.key(), merge.row(), Dots.NONE);
         if (result == Merging.Result.TOO_LARGE || !site.is(Condition.SERVING)) return;
         var merged = new Message.Merged(merge.id());
         site.draft.onceKept(() -> site.send(from, merged));
+    }
+
+    private boolean addsNoValue(Row row) {
+        return row.values().stream()
+                .allMatch(value -> site.draft.clock().seen().covers(value.dot()));
     }
 
     void fetch(NodeId from, Message.Fetch fetch) {

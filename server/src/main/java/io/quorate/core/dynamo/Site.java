@@ -113,6 +113,17 @@ final class Site {
         return hasRoom && !draft.isCongested();
     }
 
+    /** Deletes free space, so they may use what a full disk has in reserve. */
+    boolean hasRoomForDeletes() {
+        return hasRoom || stored.hasRoomForDeletes();
+    }
+
+    /** Whether it is a replica that can merge a row that brings no new value. */
+    boolean takesDeletes() {
+        boolean isReplica = is(Condition.SERVING) || is(Condition.JOINING);
+        return isReplica && !draft.isCongested() && hasRoomForDeletes();
+    }
+
     boolean hasRoom() {
         return hasRoom;
     }

@@ -12,7 +12,7 @@ import io.quorate.core.Share;
  */
 public record LogMemory(Share unapplied, Share cached, PeerShares inflight) {
 
-    /** For the default heap. One group with a stalled store leaves room for the others. */
+    /** For an engine outside a node. One group with a stalled store leaves room for the others. */
     public static LogMemory defaults() {
         return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), PeerShares.of(8L << 20));
     }

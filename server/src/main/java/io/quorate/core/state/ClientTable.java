@@ -289,4 +289,8 @@ final class ClientTable implements StateTable {
                 });
         begin();
     }
+
+    int committedCount() {
+        return clients.size();
+    }
 }

@@ -213,6 +213,11 @@ public final class KeyValueMachine {
         return leases.all();
     }
 
+    /** The number of leases and registered clients. */
+    public int leasesAndClients() {
+        return leases.committedCount() + clients.committedCount();
+    }
+
     /** The keyspaces after the last applied entry. */
     public KeyspaceTable keyspaces() {
         return keyspaces;

@@ -337,4 +337,8 @@ final class LeaseTable implements StateTable {
             case ENDED -> onlyKeys.remove(inCache(id));
         }
     }
+
+    int committedCount() {
+        return leases.size();
+    }
 }

@@ -17,6 +17,7 @@ public record Shares(LatestCache cache, LogMemory log, WatchShares watches, Rate
     public void giveBack() {
         log.giveBack();
         rates.scans().hold(0);
+        rates.leases().hold(0);
         rates.transfers().giveBack();
     }
 }

@@ -97,6 +97,11 @@ public final class RingStore implements Rows {
         return bytesRead;
     }
 
+    @Override
+    public boolean hasRoomForDeletes() {
+        return store.freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
+    }
+
     private Row rowAt(Bytes place, Bytes stored) {
         bytesRead += place.size() + stored.size();
         return Layout.checked(place, stored)

@@ -12,6 +12,9 @@ final class RecentChanges {
 
     private static final int CAPACITY_MIN = 16;
 
+    /** The heap of an event's objects, beyond what {@link KeyEvent#bytes} counts. */
+    private static final int OBJECT_BYTES = 224;
+
     private final int bytesMax;
     private final Share share;
     private KeyEvent[] ring = new KeyEvent[CAPACITY_MIN];
@@ -37,7 +40,7 @@ final class RecentChanges {
 
     /** Adds the next change, and drops the oldest ones if there is no room. */
     void add(KeyEvent event) {
-        if (size == ring.length) grow();
+        if (size == ring.length) resize(2 * ring.length);
         ring[(first + size) & ring.length - 1] = event;
         size++;
         bytes += event.bytes();
@@ -46,10 +49,11 @@ final class RecentChanges {
 
     /** Drops the oldest changes while all groups together keep too many. */
     void makeRoomForOthers() {
-        share.hold(bytes);
+        share.hold(bytes());
         long kept = share.mayKeep();
-        while (bytes > kept) drop();
-        share.hold(bytes);
+        while (bytes() > kept) drop();
+        if (ring.length > CAPACITY_MIN && size < ring.length / 4) resize(ring.length / 2);
+        share.hold(bytes());
     }
 
     private void drop() {
@@ -62,10 +66,10 @@ final class RecentChanges {
         coveredFrom = new ChangeId(dropped.revision(), dropped.ordinal() + 1);
     }
 
-    private void grow() {
-        KeyEvent[] larger = new KeyEvent[2 * ring.length];
-        for (int i = 0; i < size; i++) larger[i] = at(i);
-        ring = larger;
+    private void resize(int capacity) {
+        KeyEvent[] next = new KeyEvent[capacity];
+        for (int i = 0; i < size; i++) next[i] = at(i);
+        ring = next;
         first = 0;
     }
 
@@ -79,9 +83,9 @@ final class RecentChanges {
         return size;
     }
 
-    /** The bytes that they take. */
+    /** The heap that they take. */
     long bytes() {
-        return bytes;
+        return bytes + (long) size * OBJECT_BYTES;
     }
 
     /** The change at a position; the oldest is at 0. */

@@ -26,7 +26,10 @@ public final class MemoryStore implements Store {
     private AtomicInteger views = new AtomicInteger();
 
     private boolean stalled;
-    private long freeBytes = Long.MAX_VALUE;
+
+    /** Only asked for when the disk is full. */
+    private long freeBytes;
+
     private boolean closed;
 
     private static Map<Family, NavigableMap<Bytes, Bytes>> empty() {

@@ -14,6 +14,7 @@ import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingMemory;
 import io.quorate.core.dynamo.RingStatus;
 import io.quorate.core.store.Family;
+import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.replica.Arrival;
 import io.quorate.replica.journal.Backlog;
@@ -108,6 +109,16 @@ class RingDisksTest extends RingScene {
         assertRefused(Reply.Reason.NO_SPACE, tryPut(a, 1, "eggs"));
         cluster.nodes.forEach(RingNode::mend);
         assertAllComeTo("milk", "tea");
+    }
+
+    @Test
+    void fullDisksTakeDeletesWhileTheirReserveLasts() {
+        put(a, 3, "milk");
+        for (RingNode node : cluster.nodes) node.post(new Arrival.JournalRoom(false));
+        for (RingNode node : cluster.nodes) node.disk.store.leaveFree(Store.DELETES_FREE_BYTES_MIN);
+        assertRefused(Reply.Reason.NO_SPACE, tryPut(a, 1, "eggs"));
+        assertEquals(3, delete(a, 3).replicas().size());
+        for (RingNode node : List.of(a, b, c)) assertEquals(List.of(), stored(node));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.call;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.quorate.core.NodeId;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Objection;
 import io.quorate.core.directory.Home;
@@ -125,5 +126,17 @@ public final class KeyspaceFailures {
                 "a quorum keyspace has no single order of writes, and so no "
                         + what
                         + ": use a consensus keyspace; not done");
+    }
+
+    /** A member may not open enough files for another group or ring. */
+    public static StatusRuntimeException beyondOpenFiles(NodeId member, int homesMax) {
+        return Failures.status(
+                Code.RESOURCE_EXHAUSTED,
+                "member "
+                        + member
+                        + " may open files for only "
+                        + counted(homesMax, "keyspace")
+                        + " outside group 1: raise its limit (ulimit -n) and restart it; not done",
+                Failures.notDone(ErrorReason.KEYSPACE_FULL));
     }
 }

@@ -63,9 +63,19 @@ public record CallMemory(
 
     /** Computes the limits from the memory of this process. */
     public static CallMemory ofProcess() {
-        long ofHeap = Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP;
-        long ofDirect = (long) (PlatformDependent.maxDirectMemory() * PART_OF_DIRECT);
-        return of(Math.max(BYTES_MIN, ofHeap), Math.max(BYTES_MIN, ofDirect));
+        return of(
+                requestBytesMax(Runtime.getRuntime().maxMemory()),
+                bufferBytesMax(PlatformDependent.maxDirectMemory()));
+    }
+
+    /** The share of a heap that requests may take. */
+    public static long requestBytesMax(long heapBytes) {
+        return Math.max(BYTES_MIN, heapBytes / PARTS_OF_HEAP);
+    }
+
+    /** The share of the memory outside the heap that buffers may take before answers wait. */
+    public static long bufferBytesMax(long directBytes) {
+        return Math.max(BYTES_MIN, (long) (directBytes * PART_OF_DIRECT));
     }
 
     public static CallMemory of(long requestBytesMax, long bufferBytesMax) {

@@ -41,6 +41,9 @@ import java.util.function.IntSupplier;
  */
 public final class GrpcPeers implements Outbox {
 
+    /** How many bytes may wait for the connection to one member. */
+    public static final long LINK_BYTES_MAX = PeerLink.WAITING_BYTES_MAX;
+
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
 
     /** How long this node still tells a removed member that it was removed, in seconds. */
@@ -100,6 +103,7 @@ public final class GrpcPeers implements Outbox {
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
         directory.inZone(self.node(), self.zone());
+        directory.holdsAtMost(self.node(), self.storesMax());
         this.handshake =
                 new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
     }

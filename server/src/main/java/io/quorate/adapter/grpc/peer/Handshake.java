@@ -67,6 +67,7 @@ final class Handshake {
                 .setEngine(self.engine())
                 .setClusterVersion(ClusterVersion.NEWEST)
                 .setZone(self.zone())
+                .setStoresMax(self.storesMax())
                 .build();
     }
 

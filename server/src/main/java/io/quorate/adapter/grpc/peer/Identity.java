@@ -12,6 +12,7 @@ import io.quorate.core.NodeId;
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
+ * @param storesMax for how many groups and rings its limits have room; 0 for any number
  */
 public record Identity(
         long clusterId,
@@ -21,4 +22,19 @@ public record Identity(
         String peerAddress,
         String version,
         String engine,
-        String zone) {}
+        String zone,
+        int storesMax) {
+
+    /** For a node without a limit on groups and rings. */
+    public Identity(
+            long clusterId,
+            NodeId node,
+            long incarnation,
+            String clientAddress,
+            String peerAddress,
+            String version,
+            String engine,
+            String zone) {
+        this(clusterId, node, incarnation, clientAddress, peerAddress, version, engine, zone, 0);
+    }
+}

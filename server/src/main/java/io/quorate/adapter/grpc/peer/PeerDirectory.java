@@ -16,6 +16,7 @@ public final class PeerDirectory {
     private final Map<NodeId, String> clientAddresses = new TreeMap<>();
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
+    private final Map<NodeId, Integer> storesMax = new TreeMap<>();
     private final Map<NodeId, String> zones = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
@@ -65,6 +66,18 @@ public final class PeerDirectory {
      */
     public int clusterVersion(NodeId peer) {
         return clusterVersions.getOrDefault(peer, 0);
+    }
+
+    void holdsAtMost(NodeId node, int stores) {
+        storesMax.put(node, stores > 0 ? stores : Integer.MAX_VALUE);
+    }
+
+    /**
+     * For how many groups and rings a node has room, as it has last told; the highest possible
+     * value if it has not.
+     */
+    public int storesMax(NodeId node) {
+        return storesMax.getOrDefault(node, Integer.MAX_VALUE);
     }
 
     void inZone(NodeId node, String zone) {

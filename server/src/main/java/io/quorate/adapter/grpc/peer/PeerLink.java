@@ -50,7 +50,7 @@ final class PeerLink {
     private static final long PING_NANOS = 1_000_000_000;
 
     /** How many bytes may wait for a slow connection: several windows of appended entries. */
-    private static final long WAITING_BYTES_MAX = 16L << 20;
+    static final long WAITING_BYTES_MAX = 16L << 20;
 
     /**
      * The size at which a frame is sent, in bytes. One more message must still fit the largest

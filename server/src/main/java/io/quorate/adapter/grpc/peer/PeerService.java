@@ -139,6 +139,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
             directory.understands(peer, clusterVersion);
             directory.inZone(peer, hello.getZone());
+            directory.holdsAtMost(peer, hello.getStoresMax());
             if (hello.getMovedFrom().isEmpty()) {
                 peers.met(peer, hello.getPeerAddress());
             } else {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class Connections extends ChannelInboundHandlerAdapter {
 
-    private final int connectionsMax;
+    private volatile int connectionsMax;
     private final Consumer<ChannelPipeline> prepare;
     private final Set<Channel> open = new LinkedHashSet<>();
     private volatile int count;
@@ -34,6 +34,11 @@ public final class Connections extends ChannelInboundHandlerAdapter {
     public Connections(int connectionsMax, Consumer<ChannelPipeline> prepare) {
         this.connectionsMax = connectionsMax;
         this.prepare = prepare;
+    }
+
+    /** Changes the limit for new connections. Any thread may call this. */
+    public void limit(int max) {
+        connectionsMax = max;
     }
 
     /** The number of open connections. */

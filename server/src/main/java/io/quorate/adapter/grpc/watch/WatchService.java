@@ -42,7 +42,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final KeyspaceNames names;
     private final WatchHub hub;
     private final AnswerRoom answers;
-    private final WireEvents events = new WireEvents();
+    private final WireEvents events;
 
     public WatchService(
             Arrivals arrivals,
@@ -50,7 +50,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             Failures failures,
             KeyspaceNames names,
             WatchHub hub,
-            AnswerRoom answers) {
+            AnswerRoom answers,
+            WireEvents events) {
+        this.events = events;
         this.names = names;
         this.arrivals = arrivals;
         this.headers = headers;

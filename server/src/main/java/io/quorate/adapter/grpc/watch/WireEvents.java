@@ -14,28 +14,36 @@ import java.util.Optional;
 
 /**
  * The wire form of events. Watches of the same key get the same event one after the other, so it is
- * encoded only once if little else comes in between. On the loop.
+ * encoded only once if little else comes in between. All groups of a node share one. On the loop.
  */
-final class WireEvents {
+public final class WireEvents {
 
-    /** The limit on the kept events, in bytes of keys and values. */
-    private static final int KEPT_BYTES_MAX = 4 << 20;
+    /** The heap of a kept event beside its key and values: both its forms, and its place here. */
+    private static final int OBJECT_BYTES = 640;
 
     private record Shown(ChangeId change, boolean hasPrevious) {}
 
     private record Made(KeyEvent from, Event event) {}
 
     private final Map<Shown, Made> made = new HashMap<>();
+    private final int bytesMax;
     private long bytes;
+
+    /**
+     * @param bytesMax the heap that it may take; a single event may take more
+     */
+    public WireEvents(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
 
     Event of(KeyEvent event) {
         var shown = new Shown(event.change(), event.previous().isPresent());
         Made before = made.get(shown);
         if (before != null && before.from().equals(event)) return before.event();
-        bytes += event.bytes();
-        if (bytes > KEPT_BYTES_MAX) {
+        bytes += OBJECT_BYTES + event.bytes();
+        if (bytes > bytesMax) {
             made.clear();
-            bytes = event.bytes();
+            bytes = OBJECT_BYTES + event.bytes();
         }
         var now = new Made(event, make(event));
         made.put(shown, now);

@@ -31,7 +31,8 @@ final class WatchStreamTest {
                     served.failures,
                     served.names,
                     served.watches,
-                    served.answers);
+                    served.answers,
+                    new WireEvents(1 << 20));
     private final FakeCall<WatchResponse> call = new FakeCall<>();
 
     @BeforeEach
