@@ -13,7 +13,7 @@ import java.time.Duration;
 /** What the probes and {@code kvctl health} say of keyspaces outside group 1. */
 class HealthIT {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
     private static final String REVISION_OF_ORDERS =
             "quorate_group_revision{group=\"2\",keyspace=\"orders\"}";
 
@@ -59,12 +59,13 @@ class HealthIT {
     @Test
     @Timeout(300)
     void aDivisionTouchesNoOtherKeyspace() throws IOException, RocksDBException {
-        try (var cluster = LocalCluster.started("health-division", 2, "--scrub-rate", "0B")) {
+        try (var cluster = LocalCluster.started("health-division", 2, "--scrub-rate", "64KiB")) {
             cluster.awaitNewestVersion();
             kvctl(cluster, 0, "keyspace create orders --group new");
             kvctl(cluster, 0, "keyspace create users --group new");
             kvctl(cluster, 0, "keyspace create carts --replication quorum --copies 2");
-            kvctl(cluster, 0, "put --keyspace orders k v");
+            // More than a scrub reads during the test, or it would tell which member is wrong.
+            kvctl(cluster, 0, "bench load --keyspace orders --keys 100 --value-size 100000");
             KvdProcess wrong = cluster.node("n2");
             kvctl(cluster, 0, "digest");
             wrong.terminate();
