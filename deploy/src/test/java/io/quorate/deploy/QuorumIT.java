@@ -89,7 +89,11 @@ class QuorumIT {
         }
         Finished ended = InProcess.kvctl(cluster.endpoints(), whole.split(" "));
         int code = ended.exitCode();
-        return ended.text() + ended.err() + (code == 0 ? "" : "# exit code " + code + "\n");
+        String err = ended.err();
+        for (KvdProcess node : cluster.nodes()) {
+            err = err.replace("--endpoints " + node.clientAddress(), "--context " + node.id());
+        }
+        return ended.text() + err + (code == 0 ? "" : "# exit code " + code + "\n");
     }
 
     @Test
