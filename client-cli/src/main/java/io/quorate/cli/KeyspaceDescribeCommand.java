@@ -21,6 +21,20 @@ final class KeyspaceDescribeCommand extends Subcommand {
     int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().describe(name);
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
+        String node = result.header().node();
+        if (!wantsJson()
+                && result.keyspace()
+                        .ring()
+                        .filter(it -> !it.replicas().contains(node))
+                        .isPresent()) {
+            streams.flush();
+            streams.err()
+                    .println(
+                            "kvctl keyspace describe: the keys and bytes are those on "
+                                    + node
+                                    + ", which is not a replica. 'kvctl range --count' counts"
+                                    + " the keyspace's keys.");
+        }
         boolean waits = result.keyspace().ring().filter(it -> !it.awaited().isEmpty()).isPresent();
         if (waits && !wantsJson()) {
             streams.line(

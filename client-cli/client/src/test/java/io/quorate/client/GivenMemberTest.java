@@ -41,6 +41,16 @@ final class GivenMemberTest extends ClientCases {
     }
 
     @Test
+    void anAnnouncedAddressThatNeverAnswersDoesNotHideItsMember() throws IOException {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var balancer = Balancer.hiding(cluster)) {
+            KvClient n3 = through(balancer.address()).atMember("n3");
+            MemberStatus status = n3.statusAsync("127.0.0.1:" + silent.getLocalPort()).join();
+            assertEquals("n3", status.header().node());
+        }
+    }
+
+    @Test
     void theAnswerOfAnotherMemberIsNotTaken() {
         String address = cluster.member(1).address();
         var taken = through(address).atMember("n2").snapshotsOf(address).takePart();
