@@ -27,6 +27,7 @@ final class Attempt<T> implements SimulatedHost.Caller {
     private final Owner<T> owner;
     private Sent sent;
     private boolean isOver;
+    private long arrivedNanos;
 
     Attempt(ClientLink link, Question<T> question, Owner<T> owner) {
         this.link = link;
@@ -38,6 +39,11 @@ final class Attempt<T> implements SimulatedHost.Caller {
     /** Whether the request may have reached the node. */
     Sent sent() {
         return sent;
+    }
+
+    /** How long the request has been at the node. */
+    long waitedNanos() {
+        return link.nowNanos() - arrivedNanos;
     }
 
     SimulatedHost host() {
@@ -70,6 +76,7 @@ final class Attempt<T> implements SimulatedHost.Caller {
 
     private void arrive() {
         if (isOver) link.saw(Situation.LATE_REQUEST_ARRIVED);
+        arrivedNanos = link.nowNanos();
         boolean isTaken = host().request(link.group(), this, () -> question.request(this));
         if (!isTaken) connectionClosed();
     }

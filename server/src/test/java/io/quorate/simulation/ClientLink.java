@@ -30,6 +30,10 @@ final class ClientLink {
         return host;
     }
 
+    long nowNanos() {
+        return world.nowNanos();
+    }
+
     GroupId group() {
         return world.group();
     }

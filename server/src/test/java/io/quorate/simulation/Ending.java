@@ -1,13 +1,17 @@
 package io.quorate.simulation;
 
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,6 +31,7 @@ final class Ending {
     /** One run with groups of this many ends with a busy group beside quiet ones. */
     private static final int RUNS_A_TURNOVER = 4;
 
+    private static final int RUNS_A_POWER_CUT = 8;
     private static final int RUNS_A_SHRINKING = 3;
     private static final int RUNS_A_SOLE_SURVIVOR = 10;
     private static final long REMOVAL_PAUSE_NANOS = 200_000_000;
@@ -115,6 +120,7 @@ final class Ending {
         each(this::demandMembers);
         for (SimulatedRing ring : groups.liveRings()) ending(ring).demandRest();
         each(group -> settling(group).demandRest());
+
         if (world.swarm().hasGroups() && random.nextInt(RUNS_A_TURNOVER) == 0) {
             // A change of the members may still be under way, and a node that leaves writes no
             // more.
@@ -124,6 +130,7 @@ final class Ending {
                     .findFirst()
                     .ifPresent(settling(groups.first())::demandTurnover);
         }
+        if (random.nextInt(RUNS_A_POWER_CUT) == 0) demandCommitsOutliveAPowerCut();
     }
 
     /**
@@ -139,6 +146,41 @@ final class Ending {
         each(this::demandMembers);
         List<NodeId> voters = List.copyOf(members().voters());
         if (voters.size() > 2) remove(voters.get(random.nextInt(voters.size()))::equals);
+    }
+
+    /** A node knows by itself what it knew to be committed a while before its power went. */
+    private void demandCommitsOutliveAPowerCut() {
+        SimulatedHost host = cluster.host(members().target().voters().firstKey());
+        if (host.isLost()) return;
+        Map<GroupId, Long> known = commitIndexes(host);
+        long end = world.nowNanos() + 2 * Engine.COMMIT_RECORD_NANOS_MAX;
+        patience.until("a while", () -> world.nowNanos() >= end);
+        host.losePower("power lost at rest");
+        host.start();
+        if (host.isLost()) return;
+        commitIndexes(host)
+                .forEach(
+                        (group, index) ->
+                                InvariantViolation.require(
+                                        index >= known.getOrDefault(group, 0L),
+                                        "%s falls back to %d in %s, from %s",
+                                        host.id(),
+                                        index,
+                                        group,
+                                        known));
+    }
+
+    private Map<GroupId, Long> commitIndexes(SimulatedHost host) {
+        Map<GroupId, Long> indexes = new TreeMap<>();
+        each(
+                group ->
+                        host.replica(group.id())
+                                .ifPresent(
+                                        its ->
+                                                indexes.put(
+                                                        group.id(),
+                                                        its.engine().bearings().commitIndex())));
+        return indexes;
     }
 
     /** Asks until it is done. */

@@ -2,6 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.client.core.Input;
 import io.quorate.client.core.Sent;
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
@@ -145,6 +146,12 @@ final class SimulatedRing {
         client = Optional.of(cluster.client(world, CLIENTS_FROM + id().value()));
     }
 
+    private static long timeoutNanos(Call call) {
+        return call.terms().timeoutNanos() == 0
+                ? DEFAULT_TIMEOUT_NANOS
+                : call.terms().timeoutNanos();
+    }
+
     /** A node's part in the ring, through all its processes. */
     final class Node extends RingMember {
 
@@ -193,11 +200,8 @@ final class SimulatedRing {
             var exchange = new Exchange(call, then);
             var attempt =
                     new Attempt<>(client.orElseThrow().links().get(index), exchange, exchange);
-            long timeout = call.terms().timeoutNanos();
-            world.scheduler()
-                    .after(
-                            (timeout == 0 ? DEFAULT_TIMEOUT_NANOS : timeout) + GRACE_NANOS,
-                            attempt::abandon);
+
+            world.scheduler().after(timeoutNanos(call) + GRACE_NANOS, attempt::abandon);
             attempt.begin();
         }
     }
@@ -215,12 +219,17 @@ final class SimulatedRing {
 
         @Override
         public Arrival.Request request(Attempt<Reply> attempt) {
+            long waited = attempt.waitedNanos();
             return new Arrival.RingCall(
                     call,
                     new RingAnswer() {
                         @Override
                         public void replied(Reply reply) {
                             attempt.host().burn();
+                            if (call instanceof Call.Write
+                                    && waited > timeoutNanos(call)
+                                    && attempt.host().pausedNanos() >= waited)
+                                requireRefused(reply);
                             attempt.reply(reply);
                         }
 
@@ -256,6 +265,13 @@ final class SimulatedRing {
                     attempt.sent() == Sent.NEVER
                             ? notDone(why)
                             : new Reply.Unknown(why, Optional.empty()));
+        }
+
+        /** The write has waited past its deadline at a member that stood still. */
+        private void requireRefused(Reply reply) {
+            world.saw(Situation.RING_WRITE_EXPIRED_IN_A_PAUSE);
+            InvariantViolation.require(
+                    reply instanceof Reply.Refused, "the late %s is %s", call, reply);
         }
 
         private static Reply notDone(String why) {

@@ -13,6 +13,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -130,8 +131,12 @@ final class Survival {
         return () -> {
             if (survivor.replica(group.id()).isEmpty()) return;
             NavigableMap<Long, Entry> its = applied.get(group.id());
+            Entry next = its.get(shown.lastIndex() + 1);
             InvariantViolation.require(
-                    its.lastKey() > shown.lastIndex(), "%s loses some of %s", survivor.id(), shown);
+                    next != null && (isAlone(next) || shown.members().ids().size() == 1),
+                    "the log of %s does not end where it showed: %s",
+                    survivor.id(),
+                    shown);
             for (LogId command : history.commands().keySet()) {
                 if (command.index() <= from || command.index() > to) continue;
                 Entry entry = its.get(command.index());
@@ -146,6 +151,10 @@ final class Survival {
                         shown);
             }
         };
+    }
+
+    private static boolean isAlone(Entry entry) {
+        return entry.kind() == Entry.Kind.MEMBERSHIP && Members.of(entry).ids().size() == 1;
     }
 
     /** The survivor's engine asks for something. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.dynamo.Ledger;
 import io.quorate.core.dynamo.Message;
 import io.quorate.core.dynamo.RingLimits;
 import io.quorate.core.dynamo.RingStatus;
@@ -56,6 +57,10 @@ public final class CheckedRing extends RingView<RingMember> {
         private final Pieces forced = new Pieces();
     }
 
+    /** The first members of a restored cluster, and the first seat that is none of theirs. */
+    private List<NodeId> restored = List.of();
+
+    private int laterSeat;
     private int writesMax = WRITES_MAX;
     private final CausalOracle oracle = new CausalOracle(this);
     private final Map<RingMember, Unsynced> unsynced = new LinkedHashMap<>();
@@ -108,6 +113,8 @@ public final class CheckedRing extends RingView<RingMember> {
      */
     public void restore(CheckedRing old, BitSet saved) {
         oracle.isRestored = true;
+        restored = List.copyOf(members);
+        laterSeat = ring.seats().size() + ring.settings().copies();
         writesMax += old.oracle.writes.size();
         for (TrueWrite earlier : old.oracle.writes) {
             TrueWrite write = oracle.inherit(earlier);
@@ -199,9 +206,19 @@ public final class CheckedRing extends RingView<RingMember> {
     /** A turn has changed a node's store. */
     public void applied(RingMember node) {
         oracle.applied(node);
+        if (restored.contains(node.id) && !node.hasLostData) requireNoWait(node);
         QuorumPromise.requireOfEveryRead(this, oracle);
         if (node.serves() && nodes.stream().noneMatch(each -> each.hasLostData))
             requireComplete(node);
+    }
+
+    /** The first replicas of a restored ring have the whole backup, and so wait for nobody. */
+    private void requireNoWait(RingMember node) {
+        Ledger ledger = node.rows().ledger().orElseThrow();
+        int seat = ledger.ring().seatOf(node.id).orElse(laterSeat);
+        assertTrue(
+                seat >= laterSeat || ledger.standing().equals(new Ledger.Standing.Joined(seat)),
+                () -> node + " was restored, and waits");
     }
 
     /** No order of removals loses a write that all replicas had, if the disks keep it. */
