@@ -38,6 +38,11 @@ record SpecialCase(Reason reason, String sign, String what, String next) {
                             "there is no room for another keyspace of this kind",
                             "Delete one first; see 'kvctl keyspace list'"),
                     new SpecialCase(
+                            Reason.KEYSPACE_FULL,
+                            "may open files for only",
+                            "there is no room for another keyspace of this kind",
+                            "Raise that limit, or delete a keyspace first"),
+                    new SpecialCase(
                             Reason.NO_LEADER,
                             "no leader of group",
                             "the keyspace's group has no leader at the moment",

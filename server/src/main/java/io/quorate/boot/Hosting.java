@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -76,8 +78,8 @@ final class Hosting implements Steward.Host, Holdings {
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
-    /** Those whose lack of descriptors is logged. */
-    private final Set<GroupId> reported = new TreeSet<>();
+    /** All that are closed for lack of descriptors. */
+    private final Set<GroupId> withoutFiles = new ConcurrentSkipListSet<>();
 
     private volatile Roster wanted;
     private Roster stored;
@@ -219,7 +221,7 @@ final class Hosting implements Steward.Host, Holdings {
             if (node.get().servers().connections() <= descriptors.clientConnections(stores))
                 return true;
         }
-        if (reported.add(home.group())) {
+        if (withoutFiles.add(home.group())) {
             LOG.error(
                     "cannot open group {} of keyspace {}, because this process may open only {}"
                             + " files: raise its limit (ulimit -n) and restart it",
@@ -243,7 +245,7 @@ final class Hosting implements Steward.Host, Holdings {
             unopened.remove(group);
             node.get().journal().forget(group);
         }
-        reported.removeIf(stored.directory()::hasEnded);
+        withoutFiles.removeIf(stored.directory()::hasEnded);
         divideDescriptors(held.size() + leaving.size());
     }
 
@@ -276,6 +278,12 @@ final class Hosting implements Steward.Host, Holdings {
     private void hold(GroupId group, Hosted hosted) {
         node.get().loop().run(hosted::moveIn);
         held.put(group, hosted);
+        withoutFiles.remove(group);
+    }
+
+    /** The groups and rings that stay closed, because this process may open too few files. */
+    Set<GroupId> withoutFiles() {
+        return Collections.unmodifiableSet(withoutFiles);
     }
 
     @Override

@@ -87,6 +87,7 @@ final class NodeHealth {
     }
 
     private Progress progress(GroupId group) {
+        if (hosting.withoutFiles().contains(group)) return Progress.UNAVAILABLE;
         return hosting.find(group).map(Hosted::progress).orElse(Progress.BEHIND);
     }
 
@@ -111,6 +112,8 @@ final class NodeHealth {
         List<String> problems = new ArrayList<>();
         if (!residents().hasRoom()) problems.add(ReplicaHealth.DISK_FULL.predicate());
         if (residents().isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
+        for (GroupId group : hosting.withoutFiles())
+            problems.add("may open too few files for " + name(group));
         hosting.held(HostedGroup.class).forEach(group -> addProblems(group, problems));
         hosting.held(HostedRing.class).forEach(ring -> addProblems(ring.reading(), problems));
         for (GroupId group : gate.awaited()) {

@@ -13,6 +13,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -28,6 +29,7 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.Keyspace;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
@@ -182,6 +184,18 @@ final class GroupCallsTest {
         for (int i = 1; i < 100; i++) create("more-" + i, "");
         assertRefused(ErrorReason.KEYSPACE_FULL, () -> create("last", ""));
         assertEquals(101, put(101, to("more-99")).getGroup());
+    }
+
+    @Test
+    void anIdleStreamOfRenewalsEndsWithItsGroup() throws Exception {
+        var grant = GrantLeaseRequest.newBuilder().setTtlMs(600_000).build();
+        long lease = once(() -> LeasesGrpc.newBlockingStub(in("2")).grant(grant)).getLease();
+        var renewals = LeasesGrpc.newBlockingV2Stub(in("2")).keepAlive();
+        renewals.write(KeepLeaseRequest.newBuilder().setLease(lease).build());
+        assertEquals(lease, renewals.read().getLease());
+        KeyspacesGrpc.newBlockingStub(in("2"))
+                .delete(DeleteKeyspaceRequest.newBuilder().setName("orders").build());
+        assertThrows(StatusException.class, renewals::read);
     }
 
     @Test

@@ -79,6 +79,7 @@ class DescriptorsTest {
 
             server.restart(FILES);
             assertTrue(server.log().contains("cannot open group 9 of keyspace k7"), server::log);
+            server.await("ready", () -> server.log().contains("caught up in every group"));
             try (var client = client(server)) {
                 client.keyspaces().delete("k1");
                 client.keyspace("k0").put(KEY, KEY);

@@ -35,6 +35,7 @@ final class GroupServices implements GroupCalls {
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
     private final Homes homes;
+    private final LeasesService leases;
     private final HandingOn handingOn;
     private final List<BindableService> services;
 
@@ -100,6 +101,7 @@ final class GroupServices implements GroupCalls {
         var surveyor = new Surveyor(node, line, groups, failures);
         var checks = new MemberChecks(group, node.holdings(), surveyor, headers, failures);
         var recovery = new RingRecovery(group, names, surveyor, headers, failures);
+        leases = new LeasesService(arrivals, writes, headers, failures);
         services =
                 List.of(
                         new KvService(names, writes, headers, failures, past, ranges, pipelines),
@@ -113,7 +115,7 @@ final class GroupServices implements GroupCalls {
                                 group.watches(),
                                 answers,
                                 events),
-                        new LeasesService(arrivals, writes, headers, failures),
+                        leases,
                         new HistoryService(writes, headers),
                         new LocksService(locking),
                         new ElectionsService(locking),
@@ -139,6 +141,7 @@ final class GroupServices implements GroupCalls {
         handingOn.stop();
         pipelines.stop();
         maintenance.stop();
+        leases.stop();
         homes.ended();
     }
 }

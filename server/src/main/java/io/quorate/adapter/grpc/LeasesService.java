@@ -27,7 +27,10 @@ import io.quorate.v1.RevokeLeaseRequest;
 import io.quorate.v1.RevokeLeaseResponse;
 import io.quorate.v1.TimeToLiveRequest;
 
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
@@ -38,6 +41,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private final Writes writes;
     private final Headers headers;
     private final Failures failures;
+    private final Set<KeepAlives> streams = new LinkedHashSet<>();
 
     LeasesService(Arrivals arrivals, Writes writes, Headers headers, Failures failures) {
         this.arrivals = arrivals;
@@ -80,6 +84,11 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         return new KeepAlives(call);
     }
 
+    /** Ends the streams of renewals. An idle one would keep an ended group's state in memory. */
+    void stop() {
+        List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
+    }
+
     private final class KeepAlives implements StreamObserver<KeepLeaseRequest> {
 
         private final ServerCallStreamObserver<LeaseResponse> call;
@@ -87,18 +96,21 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         private boolean isUnderWay;
         private boolean isLast;
         private boolean isRefused;
+        private Failure refusal = Bounding.TOO_MANY_REQUESTS;
         private boolean isEnded;
 
         KeepAlives(ServerCallStreamObserver<LeaseResponse> call) {
             this.call = call;
-            call.setOnCancelHandler(() -> isEnded = true);
+            call.setOnCancelHandler(this::ended);
             call.setOnReadyHandler(this::serve);
-            Metered.ofCall().whenTooMuch(this::refuse);
+            Metered.ofCall().whenTooMuch(() -> refuse(Bounding.TOO_MANY_REQUESTS));
+            streams.add(this);
         }
 
         /** Ends the stream, but only after the answer to a renewal that may be done. */
-        private void refuse() {
+        private void refuse(Failure why) {
             isRefused = true;
+            refusal = why;
             if (waiting.isPresent() || !isUnderWay) end();
             waiting = Optional.empty();
         }
@@ -129,7 +141,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
                 @Override
                 public void onError(Throwable failure) {
                     if (!isEnded) call.onError(failure);
-                    isEnded = true;
+                    ended();
                 }
 
                 @Override
@@ -143,7 +155,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
         @Override
         public void onError(Throwable broken) {
-            isEnded = true;
+            ended();
         }
 
         @Override
@@ -152,10 +164,15 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             if (!isUnderWay) end();
         }
 
+        private void ended() {
+            isEnded = true;
+            streams.remove(this);
+        }
+
         private void end() {
             if (isEnded) return;
-            isEnded = true;
-            if (isRefused) call.onError(failures.of(Bounding.TOO_MANY_REQUESTS));
+            ended();
+            if (isRefused) call.onError(failures.of(refusal));
             else call.onCompleted();
         }
     }
