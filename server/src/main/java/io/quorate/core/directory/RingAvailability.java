@@ -12,9 +12,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Target;
 import io.quorate.core.placement.Zones;
 
-import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 
@@ -54,7 +52,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         present.addAll(up);
         Ring next = ring.after(new RingChange.Follow(), voters, zones);
         int after = servingInTheEnd(next, present);
-        if (after >= needed()) return Impact.safe(count(after) + costs(next));
+        if (after >= needed()) return Impact.safe(count(after) + pause(next) + loss(next));
         Ring unchanged = ring.after(new RingChange.Follow(), cluster.nextVoters(), zones);
         SortedSet<NodeId> absent = without(next.holders(), present);
         boolean hasNewcomers = !serving.containsAll(among(next.replicas(), present));
@@ -62,7 +60,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
                 after >= servingInTheEnd(unchanged, present),
                 count(after)
                         + remark(hasNewcomers ? "no replica can join without" : "down", absent)
-                        + (voters.size() < needed() ? "; too few voters would be left" : ""));
+                        + (voters.size() < needed() ? "; too few voters would be left" : "")
+                        + loss(next));
     }
 
     /** A newcomer needs every other replica, and every leaver unless some holder has the data. */
@@ -73,14 +72,23 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         return canJoin ? next.replicas().size() : among(next.replicas(), serving).size();
     }
 
-    private String costs(Ring next) {
+    private String pause(Ring next) {
         SortedSet<NodeId> newcomers = without(next.replicas(), serving);
-        SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
         boolean pauses = next.replicas().size() - newcomers.size() < needed();
-        List<NodeId> none = List.of();
-        Collection<NodeId> lost = silent.size() >= ring.settings().w() ? silent : none;
-        return remark("it pauses until these have joined", pauses ? newcomers : none)
-                + remark("it loses the writes that only these have", lost);
+        return pauses ? remark("it pauses until these have joined", newcomers) : "";
+    }
+
+    /**
+     * A serving replica gives silent leavers up. Copies that went with earlier removals count too,
+     * until their successors have joined.
+     */
+    private String loss(Ring next) {
+        SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
+        SortedSet<NodeId> joining = without(ring.at(Ring.Stage.NEW), serving);
+        int kept = without(without(ring.holders(), silent), joining).size();
+        boolean loses =
+                !serving.isEmpty() && ring.settings().copies() - kept >= ring.settings().w();
+        return loses ? remark("it loses the writes that only these have", silent) : "";
     }
 
     private int needed() {

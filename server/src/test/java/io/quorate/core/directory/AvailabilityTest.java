@@ -146,6 +146,26 @@ final class AvailabilityTest {
                         .endsWith("it loses the writes that only these have: n1, n2"));
     }
 
+    /** The first one is given up within seconds, and its successor cannot join without n2. */
+    @Test
+    void theSecondOfTwoRemovalsSaysWhoseWritesItLoses() {
+        Ring ring = ring("123", 2, 2);
+        assertFalse(change(ring, "2345", "23", "12345", "2345").reason().contains("loses"));
+        var left = new RingChange.Left(ring.seatOf(new NodeId("n1")).orElseThrow());
+        Ring waiting =
+                ring.after(new RingChange.Follow(), ids("2345"), Zones.NONE)
+                        .after(left, ids("2345"), Zones.NONE);
+        String reason = change(waiting, "345", "3", "2345", "345").reason();
+        assertTrue(reason.endsWith("it loses the writes that only these have: n2"), reason);
+        assertFalse(change(waiting, "2345", "23", "2345", "345").reason().contains("loses"));
+    }
+
+    @Test
+    void aRemovalThatLeavesARingDownSaysWhoseWritesItLoses() {
+        String reason = change(ring("123", 2, 1), "345", "3", "12345", "2345").reason();
+        assertTrue(reason.endsWith("it loses the writes that only these have: n1"), reason);
+    }
+
     @Test
     void aReplicaMayStopIfRAndWAreLeftAndItHasHandedOver() {
         Ring ring = ring("123", 2, 2);
