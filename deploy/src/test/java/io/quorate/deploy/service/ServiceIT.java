@@ -80,6 +80,31 @@ class ServiceIT {
     }
 
     @Test
+    void aNodeKeepsTheOperatorsNiceValueAndReportsACrashInItsLog() throws IOException {
+        Place plain = Place.onLoopback();
+        var place =
+                new Place(
+                        plain.host(),
+                        plain.clientPort(),
+                        plain.peerPort(),
+                        plain.httpPort(),
+                        List.of("nice", "-n", "3"),
+                        Map.of(),
+                        plain.dataDir());
+        try (var cluster = LocalCluster.startedAt("nice", List.of(place))) {
+            KvdProcess node = cluster.nodes().getFirst();
+            String pid = Long.toString(node.pid());
+            String threads = Machine.run("ps", "-L", "-o", "ni=", "-p", pid);
+            assertEquals(
+                    List.of(Machine.run("nice", "-n", "3", "nice")),
+                    threads.lines().map(String::strip).distinct().toList());
+            Machine.run("kill", "-SEGV", pid);
+            assertEquals(1, node.awaitEnd());
+            assertTrue(node.log().contains("Native frames:"), node::log);
+        }
+    }
+
+    @Test
     void whoRunsOutOfMemoryIsStartedAgain() throws IOException, InterruptedException {
         Path directory = Distribution.freshDirectory("no-memory");
         var builder =
