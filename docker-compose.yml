@@ -5,7 +5,7 @@
 #
 # QUORATE_BASE replaces the base image debian:bookworm-slim. QUORATE_CLIENT_PORT_1 and
 # QUORATE_HTTP_PORT_1 (to _3) set other ports of the host. KVD_JAVA_OPTS gives the nodes options
-# for the JVM, such as another -Xmx.
+# for the JVM, such as another -Xmx. KVD_HISTORY_KEEP says how long past versions of keys stay.
 #
 # The nodes reach each other on port 7201 of their own network, over TCP and UDP.
 #
@@ -14,11 +14,8 @@ version: "3.8"
 
 x-node: &node
   image: quorate:${QUORATE_VERSION:-0.1.0}
-  build:
-    context: deploy
-    args:
-      BASE: ${QUORATE_BASE:-debian:bookworm-slim}
-      VERSION: ${QUORATE_VERSION:-0.1.0}
+  # n1 builds the image. Several builds of one tag at once can fail with "image already exists".
+  pull_policy: never
   read_only: true
   restart: unless-stopped
   stop_grace_period: 20s
@@ -27,12 +24,18 @@ x-node: &node
 
 x-environment: &environment
   KVD_INITIAL_CLUSTER: n1=n1:7201,n2=n2:7201,n3=n3:7201
+  KVD_HISTORY_KEEP: ${KVD_HISTORY_KEEP:-24h}
   KVD_JAVA_OPTS: ${KVD_JAVA_OPTS:-}
   KVCTL_ENDPOINTS: n1:7101,n2:7101,n3:7101
 
 services:
   n1:
     <<: *node
+    build:
+      context: deploy
+      args:
+        BASE: ${QUORATE_BASE:-debian:bookworm-slim}
+        VERSION: ${QUORATE_VERSION:-0.1.0}
     hostname: n1
     environment:
       <<: *environment

@@ -6,11 +6,8 @@ version: "3.8"
 
 x-node: &node
   image: quorate:${QUORATE_VERSION:-0.1.0}
-  build:
-    context: deploy
-    args:
-      BASE: ${QUORATE_BASE:-debian:bookworm-slim}
-      VERSION: ${QUORATE_VERSION:-0.1.0}
+  # n1 builds the image. Several builds of one tag at once can fail with "image already exists".
+  pull_policy: never
   read_only: true
   restart: unless-stopped
   stop_grace_period: 20s
@@ -19,12 +16,18 @@ x-node: &node
 
 x-environment: &environment
   KVD_INITIAL_CLUSTER: n1=n1:7201,n2=n2:7201,n3=n3:7201,n4=n4:7201,n5=n5:7201
+  KVD_HISTORY_KEEP: ${KVD_HISTORY_KEEP:-24h}
   KVD_JAVA_OPTS: ${KVD_JAVA_OPTS:-}
   KVCTL_ENDPOINTS: n1:7101,n2:7101,n3:7101,n4:7101,n5:7101
 
 services:
   n1:
     <<: *node
+    build:
+      context: deploy
+      args:
+        BASE: ${QUORATE_BASE:-debian:bookworm-slim}
+        VERSION: ${QUORATE_VERSION:-0.1.0}
     hostname: n1
     environment:
       <<: *environment
