@@ -29,17 +29,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Compares the public classes of the Java client, and the messages and services, with those of the
- * first release. Programs that were written for that one must still compile, and must still run
- * without being compiled again. The comparison does not see two things that need an edit before
- * they compile again: a pattern of a record that has grown, and a switch without a default over an
- * enum that has.
+ * Compares the public classes of the Java client, and the messages and services, with those of each
+ * release. Programs that were written for one must still compile, and must still run without being
+ * compiled again. The comparison does not see two things that need an edit before they compile
+ * again: a pattern of a record that has grown, and a switch without a default over an enum that
+ * has.
  */
 class ClientApiIT {
 
     private static final List<String> PACKAGES =
             List.of("io.quorate.client", "io.quorate.client.core", "io.quorate.v1");
 
+    private static final String JARS = "quorate-(proto|client).*";
     private static final int CLASSES_MIN = 500;
 
     /** The types in {@code client.core} that programs use. */
@@ -59,7 +60,11 @@ class ClientApiIT {
     private static List<JApiClass> classes;
 
     @BeforeAll
-    static void compare() {
+    static void compareWithTheFirstRelease() {
+        classes = compare(jars(Release.home(Release.FIRST), "(quorate-proto|kvctl).*"));
+    }
+
+    private static List<JApiClass> compare(List<JApiCmpArchive> released) {
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PUBLIC);
         options.setNoAnnotations(true);
@@ -67,15 +72,20 @@ class ClientApiIT {
         for (String name : PACKAGES) {
             options.getFilters().getIncludes().add(new JavadocLikePackageFilter(name, true));
         }
-        classes =
-                new JarArchiveComparator(options)
-                        .compare(
-                                jars(Release.home(Release.FIRST), "(quorate-proto|kvctl).*"),
-                                jars(Distribution.home(), "quorate-(proto|client).*"));
+        return new JarArchiveComparator(options).compare(released, jars(Distribution.home(), JARS));
     }
 
     @Test
     void programsOfTheFirstReleaseStillCompileAndRun() {
+        assertNoBreak(classes);
+    }
+
+    @Test
+    void programsOfTheSecondReleaseStillCompileAndRun() {
+        assertNoBreak(compare(jars(Release.home(Release.SECOND), JARS)));
+    }
+
+    private static void assertNoBreak(List<JApiClass> classes) {
         assertTrue(classes.size() > CLASSES_MIN, () -> "only " + classes.size() + " classes");
         assertEquals(List.of(), classes.stream().flatMap(ClientApiIT::breaks).toList());
     }

@@ -28,6 +28,9 @@ final class Release {
     /** The first release: data directory format 1, cluster version 1. */
     static final String FIRST = "f35f8ab";
 
+    /** The release that brought groups and quorum keyspaces: format 2, cluster version 3. */
+    static final String SECOND = "84d3e00";
+
     private static final Path RELEASED = Distribution.home().resolveSibling("released");
 
     /** Where the build puts the compiler of messages and its extension for gRPC. */
@@ -54,7 +57,10 @@ final class Release {
         Path half = sources.resolve("distribution");
         Tree.copy(Distribution.home(), half);
         generate(sources.resolve("proto/src/main"));
-        compile(sources, "proto", half, messages(half));
+        compile(sources, "proto", half, jar(half, "quorate-proto"));
+        if (Files.isDirectory(sources.resolve("client-cli/client"))) {
+            compile(sources, "client-cli/client", half, jar(half, "quorate-client"));
+        }
         compile(sources, "client-cli", half, "kvctl");
         compile(sources, "server", half, "kvd");
         Distribution.deleteTree(half.resolve("bin"));
@@ -76,9 +82,9 @@ final class Release {
         return sources;
     }
 
-    /** The name of the jar that has the messages' classes. */
-    private static String messages(Path distribution) throws IOException {
-        try (var jars = Files.newDirectoryStream(distribution.resolve("lib"), "quorate-proto*")) {
+    /** The name of a module's jar. */
+    private static String jar(Path distribution, String module) throws IOException {
+        try (var jars = Files.newDirectoryStream(distribution.resolve("lib"), module + "*")) {
             return jars.iterator().next().getFileName().toString().replace(".jar", "");
         }
     }

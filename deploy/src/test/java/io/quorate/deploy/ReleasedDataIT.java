@@ -3,9 +3,10 @@ package io.quorate.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,29 +14,37 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Opens what three nodes of the first release left after {@code kill -9}. The archive also has that
+ * Opens what three nodes of each release left after {@code kill -9}. An archive also has that
  * release's answers, a session's token and a backup. The nodes need the ports that their log names.
  */
 @Alone
 @Timeout(300)
 class ReleasedDataIT {
 
-    private static final String ARCHIVE = "deploy/src/test/released/data-f35f8ab.tar.xz";
+    /** The keyspaces in the data of each release. */
+    private static final Map<String, List<String>> KEYSPACES =
+            Map.of(
+                    Release.FIRST,
+                    List.of("default", "orders"),
+                    Release.SECOND,
+                    List.of("default", "orders", "ledger", "votes", "carts", "prefs"));
 
-    private static Path released;
+    private Path released;
 
-    @BeforeAll
-    static void unpack() {
+    private void unpack(String release) {
         Tool.of("xz", "xz-utils");
         released = Distribution.freshDirectory("released-data");
-        Path archive = Distribution.project().resolve(ARCHIVE);
+        Path archive =
+                Distribution.project()
+                        .resolve("deploy/src/test/released/data-" + release + ".tar.xz");
         Machine.run("tar", "--no-same-owner", "-xf", archive.toString(), "-C", released.toString());
     }
 
-    private static Place placeOf(int member) {
+    private Place placeOf(int member) {
         int ports = 23_100 + 10 * member;
         Path data = released.resolve("n" + member);
         return new Place(
@@ -48,37 +57,58 @@ class ReleasedDataIT {
                 Optional.of(data));
     }
 
-    @Test
-    void everyMemberAnswersAsThatReleaseDidAndItsClientWorks() throws IOException {
-        List<Place> places = IntStream.rangeClosed(1, 3).mapToObj(ReleasedDataIT::placeOf).toList();
+    @ParameterizedTest
+    @ValueSource(strings = {Release.FIRST, Release.SECOND})
+    void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(String release) throws IOException {
+        unpack(release);
+        List<Place> places = IntStream.rangeClosed(1, 3).mapToObj(this::placeOf).toList();
         try (var cluster = LocalCluster.startedAt("released", places, "--engine", "raft")) {
-            for (KvdProcess node : cluster.nodes()) {
-                assertEquals(answer("all.json"), range(node, "default"), node.id());
-                assertEquals(answer("orders.json"), range(node, "orders"), node.id());
-            }
+            assertAnswers(release, cluster, Long.MAX_VALUE);
             String session = released.resolve("session").toString();
             assertEquals("today\n", cluster.kvctl(0, "--session", session, "get", "since").text());
 
-            oldKvctl(cluster, "put", "--session", session, "since", "now").expect(0);
-            assertEquals("now\n", oldKvctl(cluster, "get", "--session", session, "since").text());
+            oldKvctl(release, cluster, "put", "--session", session, "since", "now").expect(0);
+            assertEquals(
+                    "now\n",
+                    oldKvctl(release, cluster, "get", "--session", session, "since").text());
             cluster.kvctl(0, "keyspace", "create", "apart", "--group", "new");
-            Finished refused = oldKvctl(cluster, "--keyspace", "apart", "put", "k", "v").expect(1);
+            Finished refused =
+                    oldKvctl(Release.FIRST, cluster, "--keyspace", "apart", "put", "k", "v")
+                            .expect(1);
             assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
         }
     }
 
-    @Test
-    void itsBackupIsRestored() throws IOException {
-        try (var cluster = LocalCluster.of("released-backup", 1)) {
-            KvdProcess node = cluster.node("n1");
-            cluster.start(node, "--restore-from", released.resolve("backup.qs").toString());
-            node.awaitReady();
-            assertEquals(answer("orders.json"), range(node, "orders"));
+    /** The first release wrote more keys after its backup of revision 36. */
+    @ParameterizedTest
+    @CsvSource({Release.FIRST + ", 1, 36", Release.SECOND + ", 3, " + Long.MAX_VALUE})
+    void itsBackupIsRestored(String release, int members, long lastRevision) throws IOException {
+        unpack(release);
+        try (var cluster = LocalCluster.of("released-backup", members)) {
+            for (KvdProcess node : cluster.nodes()) {
+                cluster.start(node, "--restore-from", released.resolve("backup.qs").toString());
+            }
+            cluster.nodes().forEach(KvdProcess::awaitReady);
+            assertAnswers(release, cluster, lastRevision);
         }
     }
 
-    private static String answer(String file) throws IOException {
-        return Files.readString(released.resolve(file));
+    private void assertAnswers(String release, LocalCluster cluster, long lastRevision)
+            throws IOException {
+        for (String keyspace : KEYSPACES.get(release)) {
+            String file = (keyspace.equals("default") ? "all" : keyspace) + ".json";
+            String answer =
+                    Files.readAllLines(released.resolve(file)).stream()
+                            .filter(line -> modRevision(line) <= lastRevision)
+                            .collect(Collectors.joining("\n", "", "\n"));
+            for (KvdProcess node : cluster.nodes()) {
+                assertEquals(answer, range(node, keyspace), keyspace + " at " + node.id());
+            }
+        }
+    }
+
+    private static long modRevision(String json) {
+        return Long.parseLong(json.replaceFirst(".*\"mod_revision\":(\\d+).*", "$1"));
     }
 
     private static String range(KvdProcess node, String keyspace) {
@@ -86,8 +116,8 @@ class ReleasedDataIT {
         return InProcess.kvctl(node.clientAddress(), words).expect(0).text();
     }
 
-    private static Finished oldKvctl(LocalCluster cluster, String... arguments) {
-        Path kvctl = Distribution.program(Release.home(Release.FIRST), "kvctl");
+    private static Finished oldKvctl(String release, LocalCluster cluster, String... arguments) {
+        Path kvctl = Distribution.program(Release.home(release), "kvctl");
         var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints());
         return Finished.run(kvctl.toString(), variables, new byte[0], arguments);
     }
