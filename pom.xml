@@ -61,8 +61,13 @@
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
+    <!-- The quick tier, by JUnit's tags. The profiles below choose the others; docs/testing.md. -->
+    <unit.tags>!slow</unit.tags>
+    <process.tags>smoke</process.tags>
+
     <!-- 'check' fails the build on a file that is not formatted; -Dformat=write formats it. -->
     <format>check</format>
+    <format.skip>true</format.skip>
     <!-- Most JVMs of the build live too briefly to gain from the optimising compiler, which would take
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
@@ -250,6 +255,82 @@
   </dependencyManagement>
 
   <profiles>
+    <!-- What the quick tier leaves out: the format, Error Prone, slow tests and process tests. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <unit.tags>slow</unit.tags>
+        <process.tags>!smoke</process.tags>
+        <format.skip>false</format.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A test that is named runs whatever its tier. -->
+    <profile>
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+        <process.tags>any() | none()</process.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-process-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <process.tags>any() | none()</process.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>format</id>
+      <activation>
+        <property>
+          <name>format</name>
+        </property>
+      </activation>
+      <properties>
+        <format.skip>false</format.skip>
+      </properties>
+    </profile>
     <!-- The simulator alone: mvn -pl server -am test -Psim -Dsim.seeds=N; docs/simulator.md. -->
     <profile>
       <id>sim</id>
@@ -307,6 +388,7 @@
           <executions>
             <execution>
               <id>attach-javadoc</id>
+              <phase>verify</phase>
               <goals>
                 <goal>jar</goal>
               </goals>
@@ -344,29 +426,9 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -378,6 +440,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Most unit tests have one thread, and the whole test is to use two cores. -->
             <forkCount>2</forkCount>
+            <groups>${unit.tags}</groups>
           </configuration>
         </plugin>
         <plugin>
@@ -424,6 +487,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>com.google.googlejavaformat</groupId>
@@ -450,6 +514,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${format.skip}</skip>
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>

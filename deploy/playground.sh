@@ -130,8 +130,8 @@ build_if_needed() {
         [[ -n $newer ]] || return 0
     fi
     command -v mvn >/dev/null || fail "Maven is needed to build: apt-get install maven"
-    echo "Building (mvn -DskipTests package), about three minutes the first time..."
-    (set -o pipefail && cd -- "$tree" && mvn -B -DskipTests package </dev/null | build_progress) ||
+    echo "Building, about two minutes the first time..."
+    (set -o pipefail && cd -- "$tree" && mvn -B -Dmaven.test.skip package </dev/null | build_progress) ||
         fail "the build failed"
 }
 

@@ -187,7 +187,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <excludedGroups>alone</excludedGroups>
+              <groups>(${process.tags}) &amp; !alone</groups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
@@ -198,7 +198,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>(${process.tags}) &amp; alone</groups>
             </configuration>
           </execution>
         </executions>

@@ -64,6 +64,8 @@
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override">
             <arg>-Xlint:none</arg>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
           </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>

@@ -123,6 +123,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- A build without tests still has to resolve this jar. -->
+              <skip>false</skip>
               <includes>
                 <include>io/quorate/fake/**</include>
               </includes>

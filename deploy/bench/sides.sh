@@ -14,6 +14,7 @@ start_side() {
     mkdir "$work"
     for i in 0 1 2; do start_node "$i" "$@"; done
     for i in 0 1 2; do await_ready "$i"; done
+    # shellcheck disable=SC2034 # the scripts that source this one read it
     addresses[side]=$(address 0),$(address 1),$(address 2)
     ((side == 0)) || pids=('' '' '' '' "${pids[@]}")
 }

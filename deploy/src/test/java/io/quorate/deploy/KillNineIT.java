@@ -2,10 +2,12 @@ package io.quorate.deploy;
 
 import io.quorate.client.Consistency;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real processes, SIGKILL, and the question whether an acknowledged write can be lost. */
+@Tag("smoke")
 class KillNineIT {
 
     private static final int LEADER_KILLS = 5;
