@@ -110,6 +110,9 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - name: KVD_ADVERTISE_CLIENT
               value: $(KVD_ID).quorate.$(POD_NAMESPACE).svc:7101
+            # Past versions of keys stay this long. Without a limit they fill the volume.
+            - name: KVD_HISTORY_KEEP
+              value: 24h
             - name: KVCTL_ENDPOINTS
               value: quorate-0.quorate:7101,quorate-1.quorate:7101,quorate-2.quorate:7101
           # A start can take minutes, because the node may replay its journal.
@@ -123,9 +126,10 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Tests whether the node can serve a linearizable read.
+          # Tests whether the node has caught up since its start, and can serve a keyspace. So the client
+          # Service keeps the pods that serve a quorum keyspace without a majority.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz/any, port: http}
             periodSeconds: 2
             timeoutSeconds: 3
           # The kernel kills a container that passes its memory limit. This one fits kvd's default
