@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
 
@@ -71,7 +72,10 @@ final class Trial {
     }
 
     private void compile() throws IOException {
-        Files.createDirectories(classes());
+        // An earlier form of the patch may have left classes of other files.
+        try (Stream<Path> stale = Files.walk(Files.createDirectories(classes()))) {
+            for (Path file : stale.filter(Files::isRegularFile).toList()) Files.delete(file);
+        }
         List<String> arguments = new ArrayList<>();
         arguments.addAll(List.of("-nowarn", "-proc:none", "-d", classes().toString()));
         arguments.addAll(List.of("-cp", CLASS_PATH));
