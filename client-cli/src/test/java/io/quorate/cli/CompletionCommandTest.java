@@ -3,6 +3,7 @@ package io.quorate.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The scripts, sourced by the shell that they are for. */
+@Tag("slow")
 final class CompletionCommandTest {
 
     @TempDir private Path directory;

@@ -10,6 +10,7 @@ import io.quorate.fake.FakeCluster;
 import io.quorate.fake.FakeMember;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 
 /** What only a real process can show: signals, pipes, full disks, arguments as bytes. */
 @Timeout(60)
+@Tag("slow")
 final class KvctlProcessTest {
 
     private final FakeCluster cluster = new FakeCluster(1);

@@ -14,6 +14,7 @@ import io.quorate.client.core.Floors;
 import io.quorate.fake.FakeCluster;
 import io.quorate.fake.NoteTaker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  * UnusedOptionsTest} has the options that commands share.
  */
 @Timeout(120)
+@Tag("slow")
 final class OptionEffectsTest {
 
     /** A line of the file. */

@@ -8,6 +8,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Fence;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** What ends with a lock: not the command alone. */
 @Timeout(60)
+@Tag("slow")
 final class WorkTest {
 
     private static final Duration LONG = Duration.ofSeconds(50);

@@ -2,6 +2,7 @@ package io.quorate.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import java.util.Random;
  * A few planted bugs in every build, drawn by {@code quorate.seed}. Taken from those that a test
  * found, or few seeds, when all were planted last.
  */
+@Tag("slow")
 class MutantSampleTest {
 
     private static final int SAMPLE = 4;

@@ -16,6 +16,7 @@ import io.quorate.process.Crowd.Manners;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import java.util.Set;
 
 /** A server that may open few files, and clients that never close a connection. */
 @Timeout(300)
+@Tag("slow")
 class DescriptorsTest {
 
     private static final int FILES = 300;

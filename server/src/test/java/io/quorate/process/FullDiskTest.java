@@ -19,6 +19,7 @@ import io.quorate.v1.PutRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 
 /** A member alone on a disk that its own writes fill. Needs root, to mount one. */
 @Timeout(300)
+@Tag("slow")
 class FullDiskTest {
 
     private static final Path PAGE =

@@ -9,6 +9,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.Optional;
 
 /** A member alone, whose store meets a disk quota in a flush. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class QuotaTest {
 
     private static final String DISK_FULL = "quorate_disk_wal_full";

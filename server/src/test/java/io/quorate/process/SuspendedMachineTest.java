@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.adapter.grpc.transport.OneLoop;
 import io.quorate.adapter.loop.NodeLoop;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 /** A time namespace of Linux shows a process a machine that was suspended for years. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
+@Tag("slow")
 class SuspendedMachineTest {
 
     private static final Duration SUSPENDED = Duration.ofDays(3_650);

@@ -16,6 +16,7 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 import io.quorate.simulation.Engines;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.SplittableRandom;
  * script's writes are numbered, and repeated until they are answered, so a write of unknown outcome
  * may turn up beside its repetition.
  */
+@Tag("slow")
 class TwinsTest {
 
     private static final int SEEDS = 200;

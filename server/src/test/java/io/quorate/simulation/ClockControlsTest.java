@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.engine.EngineKind;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +14,7 @@ import java.util.stream.LongStream;
  * Leader leases and bounded staleness need a clock that goes on while its machine is suspended. The
  * simulator must notice a clock that does not.
  */
+@Tag("slow")
 final class ClockControlsTest {
 
     private static final long SEEDS = 1_000;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.core.Guarantee;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * overlap are done in order only for a client that is registered so: what is switched off for these
  * is their order.
  */
+@Tag("slow")
 final class SessionControlsTest {
 
     private static final long SEEDS = 1_000;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineKind;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  * first one. A second process repeats some, and must agree on every event. Both engines run in one
  * class, so that one JVM compiles the simulator, which takes more than a minute.
  */
+@Tag("slow")
 final class SimulationTest {
 
     /** 1,000 with one group, and 500 with several. */

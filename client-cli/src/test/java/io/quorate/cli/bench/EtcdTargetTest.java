@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.StatusRuntimeException;
 import io.quorate.testkit.process.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  * QUORATE_TOOLS} is {@code required}.
  */
 @Timeout(60)
+@Tag("slow")
 final class EtcdTargetTest {
 
     @Test

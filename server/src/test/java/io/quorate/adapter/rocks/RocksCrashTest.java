@@ -14,6 +14,7 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.KeyValueView;
 import io.quorate.core.state.RangeCursor;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a machine on RocksDB finds after a crash, and what other threads may do beside it. */
+@Tag("slow")
 class RocksCrashTest {
 
     private static final int KEYS = 500;

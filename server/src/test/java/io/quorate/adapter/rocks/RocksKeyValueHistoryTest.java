@@ -3,6 +3,7 @@ package io.quorate.adapter.rocks;
 import io.quorate.core.state.KeyValueHistories;
 import io.quorate.core.store.Store;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /** Random histories on RocksDB, with real stalls, and crashes that leave only what was flushed. */
+@Tag("slow")
 class RocksKeyValueHistoryTest {
 
     private static final int HISTORIES = 25;

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.quorate.core.InvariantViolation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random clusters under random faults keep Raft's properties (Figure 3), and recover. */
+@Tag("slow")
 class RandomClusterTest {
 
     private static final int SEEDS = 200;

@@ -16,6 +16,7 @@ import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MeteredStore;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.SplittableRandom;
  * Whatever a client sends and however large the state is, apply touches a bounded number of rows
  * and bytes. The store counts them, so the test does not rely on the state machine's own budget.
  */
+@Tag("slow")
 class EntryCostTest {
 
     private static final int MIB = 1 << 20;

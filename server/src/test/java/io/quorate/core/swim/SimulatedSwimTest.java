@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.swim.Gossipers.Judgement;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 
 /** Whole clusters. The figures that this prints stand in docs/liveness.md. */
+@Tag("slow")
 final class SimulatedSwimTest {
 
     private static final int SEEDS = Integer.getInteger("swim.seeds", 25);

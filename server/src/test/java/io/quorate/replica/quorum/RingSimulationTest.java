@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.dynamo.Reply;
 import io.quorate.core.dynamo.RingStatus;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The simulator of rings in every build. {@link RingCampaign} runs other seeds, and more. */
+@Tag("slow")
 class RingSimulationTest {
 
     private static final int SEEDS = 500;

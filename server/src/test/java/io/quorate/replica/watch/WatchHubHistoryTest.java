@@ -1,7 +1,9 @@
 package io.quorate.replica.watch;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WatchHubHistoryTest {
 
     private static final int HISTORIES = 300;
