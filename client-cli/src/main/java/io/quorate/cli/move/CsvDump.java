@@ -22,6 +22,10 @@ import java.util.regex.Pattern;
 /** Reads a table with a row for each key, as spreadsheets save it (RFC 4180). */
 final class CsvDump {
 
+    static final String DOUBTFUL_HEADER =
+            "this may be the header, or data; begin the file with a header that names the columns"
+                    + " key and value";
+
     private static final List<String> KNOWN =
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
@@ -62,7 +66,13 @@ final class CsvDump {
                         .ofCsvRecord(new EmptyLastLine(text))) {
             for (Iterator<CsvRecord> rows = table.iterator(); rows.hasNext(); ) {
                 CsvRecord row = rows.next();
+                long before = line;
                 line = row.getStartingLineNumber();
+                if (before < layout.headerLine() && layout.headerLine() < line) {
+                    // No row begins there, so it is inside a quoted cell.
+                    line = layout.headerLine();
+                    throw wrong(DOUBTFUL_HEADER);
+                }
                 if (row.getFields().stream().allMatch(String::isBlank)) continue;
                 if (!rows.hasNext()) throw wrong("a quote is not closed");
                 take(row.getFields());

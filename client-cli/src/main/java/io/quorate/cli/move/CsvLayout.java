@@ -32,6 +32,19 @@ record CsvLayout(char separator, int headerLine) {
         return format == Format.CSV ? Optional.of(new CsvLayout(',', 0)) : Optional.empty();
     }
 
+    /**
+     * Whether a line above the header has two cells in a format that may lack a header. What looks
+     * like one may then be data.
+     */
+    boolean isBelowAPair(String head, Format format) {
+        if (format == Format.AUTO || headerLine == 0) return false;
+        String between = format == Format.TSV ? "\t" : ",";
+        return head.lines()
+                .limit(headerLine - 1)
+                .map(line -> Arrays.stream(line.split(between)).filter(cell -> !cell.isBlank()))
+                .anyMatch(cells -> cells.count() > 1);
+    }
+
     /** The name of a column, however its header is typed. */
     static String columnName(String cell) {
         return cell.replaceAll("^[\"\\h]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);

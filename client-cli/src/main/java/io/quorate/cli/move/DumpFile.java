@@ -124,6 +124,9 @@ public final class DumpFile implements Source {
             }
         }
         CsvLayout layout = CsvLayout.of(head, format).orElseThrow(() -> notSound(NO_HEADER));
+        if (layout.isBelowAPair(head, format)) {
+            throw notSound(", line " + layout.headerLine() + ": " + CsvDump.DOUBTFUL_HEADER);
+        }
         try {
             return new CsvDump(name, layout, sink).read(text.reader(format));
         } catch (CharacterCodingException notText) {

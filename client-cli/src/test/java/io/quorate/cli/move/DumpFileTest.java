@@ -171,6 +171,21 @@ final class DumpFileTest {
     }
 
     @Test
+    void dataThatLooksLikeAHeaderCostsNoRow() throws IOException {
+        String withAFile = "a,b\nfile,'#\nkey,value\nx,y'\n";
+        assertRefused("line 3: this may be the header", withAFile);
+        assertRefused("line 3: this may be the header", withAFile + "c,d");
+        assertThrows(Stopped.class, () -> read(Format.CSV, "a,b\nkey,value\nc,d"));
+        assertThrows(Stopped.class, () -> read(Format.TSV, "a\tb\ncolumns\tid,key,value"));
+
+        Entry first = entry("a", Bytes.utf8("b"));
+        assertEquals(
+                List.of(first, entry("file", Bytes.utf8("#\nkey,value\nx,y"))),
+                read(Format.CSV, "key,value\n" + withAFile));
+        assertEquals(List.of(first), read(Format.CSV, "Settings,\nkey,value\na,b"));
+    }
+
+    @Test
     void aTableThatCouldBeMisreadIsRefusedWithItsLine() {
         assertRefused("--format csv", "a,b\nc,d");
         assertRefused("line 3: cell 3", "key,value\na,b\nc,1,5");
