@@ -150,14 +150,23 @@ record Roll(List<Said> said) {
         return said.stream().flatMap(one -> one.status().stream()).toList();
     }
 
-    /** The id of the member at an address, as it says itself or as another member says. */
+    /**
+     * The id of the member at an address, as it says itself or as another member says. An address
+     * that several announce is a balancer's, and names none.
+     */
     Optional<String> nameOf(Said one) {
         if (!one.id().isEmpty()) return Optional.of(one.id());
+        List<String> ids = announcers(one.address());
+        return ids.size() == 1 ? Optional.of(ids.getFirst()) : Optional.empty();
+    }
+
+    private List<String> announcers(String address) {
         return statuses().stream()
                 .flatMap(status -> status.members().stream())
-                .filter(peer -> peer.clientAddress().equals(one.address()))
+                .filter(peer -> peer.clientAddress().equals(address))
                 .map(Peer::id)
-                .findFirst();
+                .distinct()
+                .toList();
     }
 
     /** The highest commit index that any member knows. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.fake.Balancer;
 import io.quorate.fake.FakeCluster;
+import io.quorate.fake.FakeMember;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,20 @@ final class OneAddressTest {
         assertTrue(
                 run(balancer.address(), "member", "list", "-o", "json")
                         .contains("\"seen_by\":\"n3\""));
+    }
+
+    @Test
+    void anAddressThatAllAnnounceIsNoMemberThatIsDown() {
+        String shared = cluster.announced.get("n1");
+        for (FakeMember member : cluster.members()) {
+            member.advertise(shared);
+            cluster.announced.put(member.id(), shared);
+        }
+        try (var second = new Balancer(cluster.addresses().reversed())) {
+            String health = run(shared + "," + second.address(), "health", "--all");
+
+            assertTrue(health.startsWith("healthy"), health);
+        }
     }
 
     @Test
