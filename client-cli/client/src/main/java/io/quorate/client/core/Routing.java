@@ -175,9 +175,9 @@ public final class Routing {
                 && Collections.frequency(book.members().values(), endpoint.address()) != 1;
     }
 
-    /** Whether an endpoint is known to be no member's own address. */
+    /** Whether an endpoint is known to be no member's own address, and there are several. */
     boolean seemsBalanced(Endpoint endpoint) {
-        return mayBeBalanced(endpoint) && !book.members().isEmpty();
+        return mayBeBalanced(endpoint) && book.members().size() > 1;
     }
 
     /** Whether the member behind an endpoint has failed its last request, or was silent. */

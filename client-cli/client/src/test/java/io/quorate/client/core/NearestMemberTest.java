@@ -80,6 +80,17 @@ final class NearestMemberTest extends CallCases {
     }
 
     @Test
+    void aSlowReadKeepsItsTimeIfTheOnlyMemberIsBehindAForwardedPort() {
+        var forwarded = new Routing(List.of("localhost:1"), new SplittableRandom(3));
+        forwarded.learnMembers(Map.of("n1", "a:1"));
+        var read = new CallMachine(forwarded, CallKind.LOCAL_READ, DEADLINE);
+        read.step(0, STARTED);
+
+        assertEquals(List.of(), read.step(CallMachine.READ_PATIENCE_NANOS, SILENT));
+        assertEquals(DEADLINE, read.dueNanos());
+    }
+
+    @Test
     void forwardedWritesDoNotTryTheLeadersAddressAgain() {
         var balanced = new Routing(List.of("balancer:1"), new SplittableRandom(3));
         Input hint = notLeader("n1", "a:1");
