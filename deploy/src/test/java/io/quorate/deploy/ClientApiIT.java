@@ -52,7 +52,8 @@ class ClientApiIT {
             CallKind.SLOW_LOCAL_READ Failure.new Failure.receipt Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt PipelineEffect$Finish
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
-            Routing.forAnotherGroup Routing.isHandedOn Routing.learnMembers Routing.met
+            Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent Routing.isTroubled
+            Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced Routing.met
             Routing.missesMember Routing.new Tenure.againNanos WatchInput$Refused.clusterId
             WatchInput$Refused.new WatchMachine.clusterId
             """;
