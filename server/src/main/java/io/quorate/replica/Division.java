@@ -38,6 +38,13 @@ final class Division implements Timed {
     /** The transfers whose choice has just been applied. */
     private final Queue<Input> chosen = new ArrayDeque<>();
 
+    /**
+     * The commit index at which the operator named this node, while it led. If the quorum needs a
+     * member that waits for a snapshot, that choice cannot be committed before it is acted on. So
+     * it holds until anything more is committed, and from then on the log decides.
+     */
+    private OptionalLong namedAtCommit = OptionalLong.empty();
+
     private OptionalLong returnNanos = OptionalLong.empty();
 
     Division(
@@ -70,7 +77,7 @@ final class Division implements Timed {
      * below the one that records a choice, the leader fills the new members that an operator adds.
      */
     boolean withholdsStateFrom(NodeId member) {
-        if (!isOn()) return false;
+        if (!isOn() || namedAtCommit.equals(OptionalLong.of(bearings.commitIndex()))) return false;
         if (canRecordChoice()) return state.keptState().filter(self::equals).isEmpty();
         return !bearings.leads() || bearings.members().voters().contains(member);
     }
@@ -86,6 +93,8 @@ final class Division implements Timed {
     void choose(Arrival.Transfer transfer) {
         Input.TransferLeadership input = changes.transfer(transfer);
         var keep = new Command.KeepState(transfer.to().orElseThrow());
+        boolean isNamed = bearings.leads() && keep.member().equals(self);
+        namedAtCommit = isNamed ? OptionalLong.of(bearings.commitIndex()) : OptionalLong.empty();
         var answer =
                 new WriteAnswer() {
                     @Override
@@ -95,6 +104,8 @@ final class Division implements Timed {
 
                     @Override
                     public void failed(Failure failure) {
+                        if (!(failure instanceof Failure.OutcomeUnknown))
+                            namedAtCommit = OptionalLong.empty();
                         changes.refused(input.request(), failure);
                     }
                 };

@@ -137,6 +137,22 @@ final class DivisionTest {
         assertTheRightStateStays();
     }
 
+    /** The choice cannot be committed before the member that lags has the chosen state. */
+    @ParameterizedTest
+    @EnumSource
+    void aChoiceWorksIfTheQuorumNeedsTheVoterThatLags(EngineKind kind) {
+        divideWithOneBehind(kind);
+        wrong.killProcess();
+        cluster.run(15_000);
+        assertEquals(0, SnapshotReplicaTest.installed(behind));
+
+        cluster.runUntil("a leader", () -> right.status().engine().leads());
+        right.post(new Arrival.Transfer(Optional.of(right.id()), new ChangeRecord()));
+
+        cluster.runUntil("the end of the division", () -> !right.isDivided());
+        cluster.putSurely("after", "it");
+    }
+
     @Test
     void aChoiceEndsWithItsDivision() {
         divideWithOneBehind(EngineKind.RAFT);
