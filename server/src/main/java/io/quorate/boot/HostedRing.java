@@ -114,7 +114,7 @@ final class HostedRing implements Hosted {
 
     @Override
     public Progress progress() {
-        return CatchUpCheck.of(resident.status());
+        return CatchUpCheck.of(resident.status(), node.loop().residents().hasRoom());
     }
 
     @Override

@@ -55,8 +55,17 @@ public final class CatchUpCheck implements ReadAnswer {
         isReading = false;
     }
 
-    /** The progress in a ring: a replica must count toward R and W, and have its peers' writes. */
-    public static Progress of(RingStatus ring) {
+    /**
+     * The progress in a ring: a replica must count toward R and W, and have its peers' writes.
+     *
+     * @param hasRoom false on a full disk, which fetches no rows however long the node waits
+     */
+    public static Progress of(RingStatus ring, boolean hasRoom) {
+        Progress progress = of(ring);
+        return progress == Progress.BEHIND && !hasRoom ? Progress.UNAVAILABLE : progress;
+    }
+
+    private static Progress of(RingStatus ring) {
         List<RingStatus.Peer> peers = ring.peers();
         long heard = peers.stream().filter(peer -> peer.condition().isPresent()).count();
         return switch (ring.condition()) {

@@ -22,7 +22,7 @@ public final class StartupGate {
     public enum Progress {
         CAUGHT_UP,
         BEHIND,
-        /** There is nobody to catch up with. */
+        /** There is nobody to catch up with, or no way to do it. */
         UNAVAILABLE
     }
 

@@ -84,11 +84,23 @@ final class StartupGateTest {
         assertEquals(CAUGHT_UP, inRing(Condition.OUTSIDE));
     }
 
+    @Test
+    void aReplicaOnAFullDiskCannotGetWhatItLacks() {
+        var level = new RingStatus.Peer(N2, Optional.of(Condition.SERVING), 0, false);
+        var ahead = new RingStatus.Peer(N3, Optional.of(Condition.SERVING), 0, true);
+        assertEquals(CAUGHT_UP, CatchUpCheck.of(status(Condition.SERVING, level), false));
+        assertEquals(UNAVAILABLE, CatchUpCheck.of(status(Condition.SERVING, level, ahead), false));
+        assertEquals(UNAVAILABLE, CatchUpCheck.of(status(Condition.JOINING, level, ahead), false));
+    }
+
     private static Progress inRing(Condition condition, RingStatus.Peer... peers) {
+        return CatchUpCheck.of(status(condition, peers), true);
+    }
+
+    private static RingStatus status(Condition condition, RingStatus.Peer... peers) {
         var settings = new RingSettings(3, 2, 2, RingSettings.Conflict.SIBLINGS);
         Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
         Ring ring = Ring.found(settings, secret, List.of(N1, N2, N3), Zones.NONE);
-        return CatchUpCheck.of(
-                RingStatus.of(Ledger.first(ring, N1), condition, List.of(peers), Map.of()));
+        return RingStatus.of(Ledger.first(ring, N1), condition, List.of(peers), Map.of());
     }
 }
