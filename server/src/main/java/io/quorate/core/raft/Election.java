@@ -92,6 +92,7 @@ final class Election {
         isLeaderLive = true;
         leaderHeardAtNanos = state.nowNanos();
         attempts = 0;
+        state.blocksElection = false;
         resetTimer();
     }
 
@@ -110,6 +111,7 @@ final class Election {
 
     /** A node that has stopped leading has no leader to wait for. */
     void forgetLeader() {
+        state.blocksElection = false;
         isLeaderLive = false;
     }
 
@@ -129,8 +131,8 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. Learners never campaign, and neither does a node whose disk
-     * stalls.
+     * Whether it is time to campaign. A learner campaigns only if it blocks an election, and a node
+     * whose disk stalls never does.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -225,7 +227,10 @@ final class Election {
 
     /** Answers a pre-vote: whether this node would give its vote. */
     void receive(NodeId from, PreVote request) {
-        boolean isGranted = whyNotPreVote(request).isEmpty();
+        Optional<Denial> denial = whyNotPreVote(request);
+        if (denial.equals(Optional.of(Denial.LOG_IS_BEHIND)) && !state.isVoter())
+            state.blocksElection = true;
+        boolean isGranted = denial.isEmpty();
         long term = isGranted ? request.term() : state.currentTerm();
         state.outbox.send(from, new PreVoteReply(term, isGranted));
     }

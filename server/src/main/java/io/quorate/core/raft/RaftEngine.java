@@ -187,7 +187,7 @@ public final class RaftEngine implements Engine {
             stepDown("no quorum answers");
         } else if (state.outbox.isDiskStalled(state.nowNanos(), diskTimeout)) {
             stepDown("its disk does not answer");
-        } else if (reconfiguration.isToStepDown()) {
+        } else if (reconfiguration.hasBegun() && reconfiguration.isToStepDown()) {
             transfer.abdicate();
             stepDown("it is not a voter any more");
         }

@@ -39,6 +39,13 @@ final class RaftState {
     /** The servers that should not lead, as the driver says. */
     SortedSet<NodeId> unfit = new TreeSet<>();
 
+    /**
+     * Whether a candidate needs this learner's vote, and has an older log. It holds a joint
+     * membership that was never committed. Only a leader can remove that entry, and this node may
+     * be the only one that the voters can elect.
+     */
+    boolean blocksElection;
+
     private long nowNanos;
     private long currentTerm;
     private Optional<NodeId> votedFor;
@@ -152,6 +159,7 @@ final class RaftState {
      */
     boolean isCandidate() {
         if (mending.isUnderWay()) return false;
+        if (blocksElection && members().nextVoters().contains(self)) return true;
         return isVoter()
                 || memberships.beneath().filter(before -> before.isVoter(self)).isPresent();
     }

@@ -111,7 +111,8 @@ final class Reconfiguration {
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
-    private boolean hasBegun() {
+    /** Whether an entry of this term is committed. Even a learner leads until then. */
+    boolean hasBegun() {
         return state.commitIndex() >= termStartIndex;
     }
 

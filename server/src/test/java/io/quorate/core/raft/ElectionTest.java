@@ -11,6 +11,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Promise;
 import io.quorate.core.raft.RaftMessage.PreVote;
 import io.quorate.core.raft.RaftMessage.PreVoteReply;
@@ -329,6 +330,32 @@ class ElectionTest {
                         "once #1 send n2 RequestVoteReply term=2 granted"),
                 n3.receives(2, requestVote(2, 1, 1)));
         assertEquals(Role.LEARNER, n3.status().role());
+    }
+
+    /** The candidate holds a joint membership that was never committed, and so needs this vote. */
+    @Test
+    void aFutureVoterThatBlocksAnElectionLeadsUntilTheVotersHaveItsEntry() {
+        Members before =
+                Members.withoutAddresses(
+                        List.of(Servers.n(2), Servers.n(3), Servers.n(4)), List.of());
+        var n1 =
+                Servers.restarted(
+                        new Promise(3, Optional.empty()),
+                        LogId.NONE,
+                        before.entry(1, 1),
+                        before.towards(Servers.target(1, 2, 3, 4)).entry(1, 2),
+                        Entry.noOp(3, 3));
+        n1.receives(4, append(3, 3, 3, 2));
+        n1.applied(2);
+        n1.ticks(10_000);
+        assertEquals(Role.LEARNER, n1.status().role());
+        n1.receives(2, new PreVote(4, new LogId(1, 9)));
+        n1.ticks(1);
+        for (int voter : List.of(2, 3)) n1.receives(voter, new PreVoteReply(4, true));
+        n1.persisted();
+        for (int voter : List.of(2, 3)) n1.receives(voter, new RequestVoteReply(4, true));
+        n1.ticks(1);
+        assertEquals(Role.LEADER, n1.status().role());
     }
 
     /** Section 5.2: "Raft uses randomized election timeouts"; and T at least. */
