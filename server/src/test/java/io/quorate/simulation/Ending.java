@@ -145,6 +145,8 @@ final class Ending {
         if (groups.liveRings().isEmpty() || random.nextInt(RUNS_A_SHRINKING) > 0) return;
         each(this::demandMembers);
         List<NodeId> voters = List.copyOf(members().voters());
+        // Two voters cannot repair a bad state, so nobody goes while one is there.
+        if (voters.stream().map(cluster::host).anyMatch(SimulatedHost::isLost)) return;
         if (voters.size() > 2) remove(voters.get(random.nextInt(voters.size()))::equals);
     }
 
