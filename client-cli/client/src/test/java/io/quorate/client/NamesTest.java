@@ -16,6 +16,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Endpoints that are names: each address behind one is tried, and a new one is found. */
@@ -106,17 +107,19 @@ final class NamesTest extends ClientCases {
     @Test
     void aConnectionOutlivesItsName() throws IOException {
         var asked = new AtomicInteger();
+        var isGone = new AtomicBoolean();
         var failed = new CompletableFuture<Void>();
         List<InetAddress> here = List.of(local(1));
         KvClient client =
                 client(
                         port(cluster.member(1)),
                         name -> {
-                            if (asked.getAndIncrement() == 0) return here;
-                            if (asked.get() > 2) failed.complete(null);
+                            if (!isGone.get()) return here;
+                            if (asked.incrementAndGet() > 1) failed.complete(null);
                             throw new UnknownHostException(name);
                         });
         client.put(KEY, VALUE);
+        isGone.set(true);
         // A call that is given up has the name looked up again.
         while (!failed.isDone()) client.getAsync(KEY).cancel(false);
         client.put(KEY, VALUE);
