@@ -108,7 +108,7 @@ final class Link {
         }
         if (address.isSix()) return NettyChannelBuilder.forTarget(address.target());
         return NettyChannelBuilder.forTarget(NameLookup.target(address))
-                .setNameResolverArg(NameLookup.NAMES, names);
+                .setNameResolverArg(NameLookup.NAMES, new NameLookup.LastKnown(names));
     }
 
     ManagedChannel channel() {

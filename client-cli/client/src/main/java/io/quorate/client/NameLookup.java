@@ -36,6 +36,35 @@ final class NameLookup extends NameResolver {
         void doubt();
     }
 
+    /**
+     * Falls back on the addresses that a channel's name had last. A failed lookup would close a
+     * sound connection, or leave the channel without one when it connects again. Thread-safe.
+     */
+    static final class LastKnown implements Names {
+
+        private final Names names;
+        private volatile List<InetAddress> last = List.of();
+
+        LastKnown(Names names) {
+            this.names = names;
+        }
+
+        @Override
+        public List<InetAddress> find(Address name) throws UnknownHostException {
+            try {
+                last = names.find(name);
+            } catch (UnknownHostException | RuntimeException unknown) {
+                if (last.isEmpty()) throw unknown;
+            }
+            return last;
+        }
+
+        @Override
+        public void doubt() {
+            names.doubt();
+        }
+    }
+
     static {
         NameResolverRegistry.getDefaultRegistry().register(new Provider());
     }
@@ -44,7 +73,6 @@ final class NameLookup extends NameResolver {
     private final Args args;
     private Listener2 listener;
     private boolean isAsking;
-    private boolean hasFound;
 
     private NameLookup(Address name, Args args) {
         this.name = name;
@@ -91,12 +119,9 @@ final class NameLookup extends NameResolver {
         args.getSynchronizationContext().execute(() -> tell(result));
     }
 
-    /** A failure would close a sound connection, so the channel keeps the addresses that it has. */
     private void tell(ResolutionResult result) {
         isAsking = false;
-        boolean isFound = result.getAddressesOrError().hasValue();
-        if (isFound || !hasFound) listener.onResult2(result);
-        hasFound |= isFound;
+        listener.onResult2(result);
     }
 
     @Override
