@@ -203,12 +203,13 @@ final class NodeTest {
         }
     }
 
-    /** The wait for a lock keeps the node in its stop until the client leaves. */
+    /** A range that is not read to its end keeps the node in its stop until the client leaves. */
     @Test
     void aNodeLivesAndIsNotReadyWhileItWaitsForItsLastCalls() throws Exception {
         start();
         awaitReady();
-        openOneOfEach();
+        for (String key : List.of("a", "b", "c")) put(key, VALUE_BYTES);
+        openOneOfEach().getFirst().first.take();
         while (gauge("watches") < 2) Thread.onSpinWait();
         Duration patience = Duration.ofSeconds(PATIENCE_SECONDS);
         isStopped = true;
