@@ -45,6 +45,7 @@ import io.quorate.wire.GroupHeader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -60,6 +61,7 @@ import java.util.function.Supplier;
 
 /** The calls of a client to a node with several groups, as they are on the wire. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class GroupCallsTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -9,6 +9,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A member of the first release would feed the messages of every group to group 1. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class GroupVersionTest {
 
     @Test

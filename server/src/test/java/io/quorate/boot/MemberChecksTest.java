@@ -9,6 +9,7 @@ import io.quorate.cli.Streams;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** An operator stops and removes members of three whole nodes, with the address of one. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class MemberChecksTest {
 
     private record Ran(int code, String text) {}

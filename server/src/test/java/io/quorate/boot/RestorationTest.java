@@ -36,6 +36,7 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.StateShelf;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+@Tag("slow")
 class RestorationTest {
 
     private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202";

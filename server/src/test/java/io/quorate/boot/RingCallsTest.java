@@ -54,6 +54,7 @@ import io.quorate.wire.GroupHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -78,6 +79,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The Java client at one whole node. Each test has a quorum keyspace of its own. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class RingCallsTest {
 
     private static final Bytes KEY = Bytes.utf8("k");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.core.Routing;
 import io.quorate.fake.FakeMember;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ import java.util.Set;
 
 /** Members that come back at other addresses while a client works. */
 @Timeout(120)
+@Tag("slow")
 final class MovedMembersTest extends ClientCases {
 
     /** Far more than the two seconds that it takes, for a machine that has much else to do. */

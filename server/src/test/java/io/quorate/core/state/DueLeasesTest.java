@@ -17,6 +17,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.MeteredStore;
 import io.quorate.core.store.Store;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /** What a cluster does with leases from its version 2 on. */
+@Tag("slow")
 class DueLeasesTest {
 
     private static final long TTL = Limits.TTL_NANOS_MIN;

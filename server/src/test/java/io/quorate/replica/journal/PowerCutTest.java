@@ -8,6 +8,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Recovered;
 import io.quorate.replica.journal.MemoryDisk.Kept;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.List;
  * what was not forced all, nothing, some sectors or a torn write is kept. Nothing that was
  * acknowledged may be lost, nothing that was truncated may come back.
  */
+@Tag("slow")
 class PowerCutTest {
 
     private static final JournalLimits SMALL = new JournalLimits(8 << 10, 2 << 10);

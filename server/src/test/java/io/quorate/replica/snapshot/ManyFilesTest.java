@@ -9,6 +9,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.journal.Disk;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Snapshots of stores with very many files. */
+@Tag("slow")
 final class ManyFilesTest {
 
     private final MemoryStates states = new MemoryStates(1);
