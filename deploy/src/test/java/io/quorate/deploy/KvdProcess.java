@@ -156,13 +156,14 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Starts the process with exactly these flags, and the patience of all nodes here. */
-    public void startAs(List<String> flags) {
+    void startAs(List<String> flags) {
         List<String> all = new ArrayList<>(flags);
         all.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
         startWith(all);
     }
 
-    private void startWith(List<String> flags) {
+    /** Starts the process with exactly these flags. */
+    public void startWith(List<String> flags) {
         if (isAlive()) throw new IllegalStateException(id + " runs already");
         List<String> command = new ArrayList<>(place.launcher());
         command.add(Distribution.program(distribution, "kvd").toString());

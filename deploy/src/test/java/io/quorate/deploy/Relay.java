@@ -15,8 +15,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A TCP proxy on loopback. It can hold bytes back, or forget idle connections as a NAT gateway
@@ -31,7 +31,7 @@ public final class Relay implements AutoCloseable {
     /** Enough for the headers of a call and its first message. */
     private static final int OPENING_BYTES = 2 << 10;
 
-    private final Function<Socket, List<String>> targets;
+    private final Supplier<List<String>> targets;
     private final long memoryNanos;
     private final ServerSocket listener;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
@@ -41,7 +41,7 @@ public final class Relay implements AutoCloseable {
     /** A virtual thread that is interrupted closes the socket that it waits for. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    private Relay(Function<Socket, List<String>> targets, long memoryNanos) {
+    private Relay(Supplier<List<String>> targets, long memoryNanos) {
         this.targets = targets;
         this.memoryNanos = memoryNanos;
         try {
@@ -54,20 +54,20 @@ public final class Relay implements AutoCloseable {
 
     /** A relay to host:port that forgets no connection. */
     static Relay to(String target) {
-        return routing(_ -> List.of(target));
+        return routing(() -> List.of(target));
     }
 
     /**
      * A relay that asks for the targets of each new connection, and takes the first that listens.
      * If none does, it ends the connection.
      */
-    public static Relay routing(Function<Socket, List<String>> targets) {
+    public static Relay routing(Supplier<List<String>> targets) {
         return new Relay(targets, Long.MAX_VALUE);
     }
 
     /** A relay to host:port that forgets a connection after so long without a byte. */
     public static Relay forgetting(String target, Duration memory) {
-        return new Relay(_ -> List.of(target), memory.toNanos());
+        return new Relay(() -> List.of(target), memory.toNanos());
     }
 
     /** Where it listens: host:port. */
@@ -150,7 +150,7 @@ public final class Relay implements AutoCloseable {
         }
 
         private Socket connect() throws IOException {
-            for (String address : targets.apply(caller)) {
+            for (String address : targets.get()) {
                 var target = URI.create("tcp://" + address);
                 try {
                     return new Socket(target.getHost(), target.getPort());

@@ -1,0 +1,187 @@
+package io.quorate.deploy.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.GroupStatus;
+import io.quorate.client.Ring;
+import io.quorate.deploy.Finished;
+import io.quorate.deploy.Lull;
+import io.quorate.deploy.operations.Alerts.Alert;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What must hold after each step, and while a fault lasts. At most one member is not sound. A
+ * report may take its time to become true, but has to. For one thread.
+ */
+final class Checks implements AutoCloseable {
+
+    private static final String NO_SPARE = "NoSpareMember";
+
+    private final Cluster cluster;
+    private final Load load;
+    private final Http http = new Http();
+    private final Alerts alerts = new Alerts(http);
+
+    Checks(Cluster cluster, Load load) {
+        this.cluster = cluster;
+        this.load = load;
+    }
+
+    void all() {
+        load.awaitService();
+        load.audit();
+        Lull.during(
+                () -> {
+                    Eventually.holds(this::placement);
+                    Eventually.holds(this::readyz);
+                    Eventually.holds(this::health);
+                    Eventually.holds(this::alerts);
+                });
+        load.paused(() -> cluster.network.withFirewallOpen(this::fromInside));
+    }
+
+    private void fromInside() {
+        troubled().ifPresent(member -> Eventually.holds(() -> causeInHealth(member)));
+        Eventually.holds(this::console);
+    }
+
+    private Optional<Member> troubled() {
+        return cluster.members().stream().filter(it -> it.condition != Condition.SOUND).findAny();
+    }
+
+    /** Each group has exactly the members as its voters, and each ring has all its replicas. */
+    private void placement() {
+        List<String> ids = cluster.ids().stream().sorted().toList();
+        for (Kind kind : Kind.values()) {
+            if (kind.isRing()) {
+                Ring ring = cluster.ring(kind);
+                boolean isSettled = ring.joining().isEmpty() && ring.leaving().isEmpty();
+                boolean isWhole =
+                        ring.replicas().size() == Model.COPIES && ids.containsAll(ring.replicas());
+                assertTrue(isSettled && isWhole, () -> "the members are " + ids + ": " + ring);
+            } else {
+                GroupStatus group = cluster.group(kind);
+                assertEquals(ids, group.voters().stream().sorted().toList(), group::toString);
+                if (kind.writeQuorum > 0)
+                    assertEquals(kind.writeQuorum, writeQuorum(group), "the write quorum");
+            }
+        }
+    }
+
+    private int writeQuorum(GroupStatus group) {
+        return cluster.client
+                .inGroup(group.number())
+                .atMember(sound().id)
+                .statusAsync(cluster.network.address())
+                .join()
+                .writeQuorum();
+    }
+
+    private Member sound() {
+        return cluster.members().stream()
+                .filter(it -> it.condition == Condition.SOUND)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void readyz() {
+        for (Member member : cluster.members()) {
+            String answer = http.get(member, "/readyz").toString();
+            assertTrue(
+                    answer.matches(member.condition.readyz),
+                    () -> "%s is %s. /readyz: %s".formatted(member.id, member.condition, answer));
+        }
+    }
+
+    /** It blames the troubled member, and no other. Returns its problems. */
+    private List<String> health() {
+        Finished ended = cluster.kvctl("health --all -o json");
+        assertEquals(troubled().isPresent() ? 1 : 0, ended.exitCode(), () -> "health: " + ended);
+        JsonNode health = Cluster.json(ended.text());
+        String verdict = troubled().isPresent() ? "degraded" : "healthy";
+        assertEquals(verdict, health.get("health").asString(), ended::text);
+        List<String> problems = Cluster.texts(health.get("problems"));
+        for (String problem : problems) {
+            assertTrue(
+                    problem.matches(".*\\b" + troubled().orElseThrow().id + "\\b.*"), ended::text);
+        }
+        return problems;
+    }
+
+    /** No member forwards to one that it refuses, so the cause needs the member's own address. */
+    private void causeInHealth(Member member) {
+        List<String> problems = health();
+        assertTrue(
+                problems.contains(member.id + " " + member.condition.health),
+                () -> "%s is %s. health: %s".formatted(member.id, member.condition, problems));
+    }
+
+    private void alerts() {
+        List<Alert> firing = alerts.firing(cluster);
+        if (troubled().isEmpty()) {
+            assertEquals(List.of(), firing, "alerts of a sound cluster");
+            return;
+        }
+        Member member = troubled().orElseThrow();
+        Condition condition = member.condition;
+        String facts = "%s is %s. Alerts: %s".formatted(member.id, condition, firing);
+        assertTrue(firing.contains(new Alert(condition.alert, member.id)), facts);
+        int members = cluster.members().size();
+        boolean hasNoSpare = members - 1 == members / 2 + 1;
+        assertEquals(hasNoSpare, firing.contains(new Alert(NO_SPARE, "")), facts);
+        for (Alert alert : firing) {
+            assertTrue(
+                    List.of(condition.alert, NO_SPARE).contains(alert.name())
+                            || condition.trueAlerts.contains(alert.name())
+                            || Condition.ALERTS_OF_ALL.contains(alert.name()),
+                    alert + " is false. " + facts);
+        }
+    }
+
+    /** The data from which the console of a sound member draws its page. */
+    private void console() {
+        Member asked = sound();
+        String event = http.firstLine(asked, "/console/events").toString();
+        assertTrue(event.startsWith("200 data: "), "the console of " + asked.id + ": " + event);
+        JsonNode data = Cluster.json(event.substring(event.indexOf('{')));
+
+        List<JsonNode> rows = data.get("members").valueStream().toList();
+        assertEquals(
+                cluster.ids().stream().sorted().toList(),
+                rows.stream().map(row -> row.get("id").asString()).sorted().toList(),
+                "the members in the console");
+        for (JsonNode row : rows) {
+            Condition condition = cluster.member(row.get("id").asString()).condition;
+            assertTrue(
+                    Pattern.compile(condition.console).matcher(row.toString()).find(),
+                    () -> "a member is " + condition + ". The console: " + row);
+        }
+        assertEquals(0, data.at("/groups/leaderless").asInt(), "groups without a leader");
+        assertEquals(
+                Arrays.stream(Kind.values())
+                        .filter(Kind::isRing)
+                        .map(Kind::keyspace)
+                        .sorted()
+                        .toList(),
+                data.get("rings").findValuesAsString("keyspace").stream().sorted().toList(),
+                "the rings in the console");
+        for (JsonNode ring : data.get("rings")) {
+            List<String> replicas = ring.get("replicas").findValuesAsString("id");
+            assertTrue(
+                    replicas.size() == Model.COPIES && cluster.ids().containsAll(replicas),
+                    () -> "a ring in the console: " + ring);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}
