@@ -106,7 +106,10 @@ public final class OwnClient implements AutoCloseable {
             return CompletableFuture.failedStage(new NotAnswered(nobody));
         }
         var answer = new OneAnswer<>(OwnClient::member);
-        ClusterGrpc.newStub(channel(address))
+        ManagedChannel member = channel(address);
+        // By itself gRPC waits up to two minutes before it tries a member again that was down.
+        member.resetConnectBackoff();
+        ClusterGrpc.newStub(member)
                 .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .status(StatusRequest.getDefaultInstance(), answer);
         return answer.stage();
