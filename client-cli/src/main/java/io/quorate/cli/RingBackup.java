@@ -13,6 +13,7 @@ import io.quorate.client.Token;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,9 @@ final class RingBackup {
 
     /** How long anti-entropy may take to complete one replica. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** The longest wait for a replica that has just failed to give its status. */
+    private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long PAUSE_NANOS = 100_000_000;
     private static final RangeQuery ALL = RangeQuery.prefix(Bytes.EMPTY).keysOnly();
@@ -55,7 +59,7 @@ final class RingBackup {
                         .map(one -> one.through(group).snapshotsOf(one.address()))
                         .toList();
         Optional<MemberSnapshots> complete =
-                acknowledged(ring).flatMap(all -> replicaWith(all, candidates));
+                acknowledged(ring, members).flatMap(all -> replicaWith(all, candidates));
         MemberSnapshots member =
                 complete.or(() -> replicaWith(Token.NONE, candidates))
                         .orElseThrow(
@@ -73,15 +77,26 @@ final class RingBackup {
      * A token that has seen all writes with the keyspace's W, and all others if all replicas
      * answer.
      */
-    private Optional<Token> acknowledged(Ring ring) {
-        int all = ring.replicas().size();
-        return readAll(all).or(() -> readAll(Math.max(1, ring.copies() - ring.w() + 1)));
+    private Optional<Token> acknowledged(Ring ring, List<Roll.Said> members) {
+        Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
+        boolean isOneSilent =
+                members.stream()
+                        .anyMatch(
+                                one ->
+                                        one.status().isEmpty()
+                                                && ring.replicas().contains(one.id()));
+        Duration forAll =
+                isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
+        return readAll(ring.replicas().size(), forAll)
+                .or(() -> readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout));
     }
 
-    private Optional<Token> readAll(int r) {
+    private Optional<Token> readAll(int r, Duration timeout) {
         var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
         Session session =
-                group.with(group.options().withQuorum(unconfirmed)).keyspace(keyspace).session();
+                group.with(group.options().withQuorum(unconfirmed).withTimeout(timeout))
+                        .keyspace(keyspace)
+                        .session();
         try (RangePages pages = session.pages(ALL)) {
             while (pages.hasNext()) pages.next();
             return Optional.of(session.token());
