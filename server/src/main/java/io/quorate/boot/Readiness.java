@@ -79,6 +79,7 @@ final class Readiness implements Probe {
             case Failure.Behind behind -> "this node is behind, at " + behind.here();
             case Failure.OtherEpoch other -> "another epoch, at " + other.here();
             case Failure.FutureFloor future -> "the cluster has not reached " + future.floor();
+            case Failure.DiskStalled _ -> NodeHealth.DISK_HANGS;
             case Failure.NoSpace _ -> "the disk is full";
             case Failure.StateUnsound _ -> "this node's data is wrong and is being replaced";
             case Failure.StatesDivided _ ->

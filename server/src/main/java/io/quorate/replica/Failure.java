@@ -27,6 +27,9 @@ public sealed interface Failure {
     /** The read's index could not be confirmed in time. */
     record NotConfirmed() implements Failure {}
 
+    /** The read would have to wait for a member whose disk hangs. */
+    record DiskStalled() implements Failure {}
+
     /**
      * The read asked for a revision that no write has made yet.
      *

@@ -65,6 +65,10 @@ final class Fitness {
         isDiskStalled = stall.isStalled();
     }
 
+    boolean isDiskStalled() {
+        return isDiskStalled;
+    }
+
     void stopping() {
         isStopping = true;
     }

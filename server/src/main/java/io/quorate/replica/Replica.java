@@ -210,6 +210,10 @@ public final class Replica implements Resident {
         long applied = state.applied().index();
         boolean readsGoFirst = fitness.isStalled() && solitude.hasAllThatWasShown(applied);
         reads.applied(readsGoFirst ? Long.MAX_VALUE : applied);
+        // Such a follower cannot catch up, and any other member can answer.
+        if (fitness.isDiskStalled() && !bearings.leads()) {
+            reads.refuseAll(new Failure.DiskStalled());
+        }
         clocking.look(nowNanos);
         digests.turnEnds(nowNanos);
         ports.watches().turnEnds(bearings.round());

@@ -56,6 +56,24 @@ final class FitLeaderTest {
 
     @ParameterizedTest
     @EnumSource
+    void aFollowerWhoseDiskHangsSendsReadersElsewhereAtOnce(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        ReplicaMember follower = followers(cluster).getFirst();
+        follower.post(new Arrival.DiskStall(true));
+        ReadRecord latest = ReplicaContract.read(follower, Arrival.Level.LINEARIZABLE);
+        ReadRecord local = ReplicaContract.read(follower, Arrival.Level.EVENTUAL);
+        cluster.runUntil("answers", () -> latest.isAnswered() && local.isAnswered());
+        assertEquals(Optional.of(new Failure.DiskStalled()), latest.failure());
+        assertEquals(Optional.empty(), local.failure());
+
+        follower.post(new Arrival.DiskStall(false));
+        ReadRecord later = ReplicaContract.read(follower, Arrival.Level.LINEARIZABLE);
+        cluster.runUntil("an answer", later::isAnswered);
+        assertEquals(Optional.empty(), later.failure());
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void anOperatorWhoNamesAnUnfitMemberIsToldWhy(EngineKind kind) {
         TROUBLES.forEach(
                 (health, trouble) -> {

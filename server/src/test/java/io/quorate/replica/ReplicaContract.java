@@ -399,7 +399,7 @@ abstract class ReplicaContract {
         }
     }
 
-    private static ReadRecord read(ReplicaMember member, Arrival.Level level) {
+    static ReadRecord read(ReplicaMember member, Arrival.Level level) {
         var read = new ReadRecord("k");
         member.post(new Arrival.Read(level, read));
         return read;

@@ -166,6 +166,7 @@ record Asking(Operation operation) implements Question<Operation.Reply> {
                         Failure.Compacted _,
                         Failure.OfDigest _,
                         Failure.DiskLost _,
+                        Failure.DiskStalled _,
                         Failure.OfChange _ -> {}
             }
             attempt.refuse(Refusals.of(failure));

@@ -294,6 +294,7 @@ final class Operator {
                         Failure.OfSession _,
                         Failure.OfDigest _,
                         Failure.NoSpace _,
+                        Failure.DiskStalled _,
                         Failure.DiskLost _,
                         Failure.ShuttingDown _ ->
                         world.saw(Situation.CHANGE_REFUSED);

@@ -82,6 +82,11 @@ public final class Failures {
                             "this member has no data yet, and waits for the others to send or"
                                     + " confirm it; not done",
                             behind(Optional.empty()));
+            case Failure.DiskStalled _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member's disk hangs, so it cannot catch up; not done",
+                            notDone(ErrorReason.NOT_CONFIRMED));
             case Failure.NotConfirmed _ ->
                     status(
                             Code.UNAVAILABLE,

@@ -34,6 +34,7 @@ final class PipelineFailures {
                     Failure.NoState _,
                     Failure.NotConfirmed _,
                     Failure.NoSpace _,
+                    Failure.DiskStalled _,
                     Failure.OfDigest _,
                     Failure.DiskLost _,
                     Failure.ShuttingDown _,
