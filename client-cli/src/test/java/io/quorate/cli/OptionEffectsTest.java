@@ -133,11 +133,16 @@ final class OptionEffectsTest {
     private static String source(String name) throws IOException {
         String[] parts = name.split("#", 2);
         String test = parts[0];
-        String folder =
-                test.endsWith("IT")
-                        ? "../deploy/src/test/java/io/quorate/deploy"
-                        : "src/test/java/io/quorate/cli";
-        String text = Files.readString(Path.of(folder, test + ".java"));
+        Path file =
+                Stream.of(
+                                "src/test/java/io/quorate/cli",
+                                "../deploy/src/test/java/io/quorate/deploy",
+                                "../server/src/test/java/io/quorate/boot")
+                        .map(folder -> Path.of(folder, test + ".java"))
+                        .filter(Files::exists)
+                        .findFirst()
+                        .orElseThrow();
+        String text = Files.readString(file);
         int start = text.indexOf("void " + parts[1] + "(");
         assertTrue(start >= 0, "there is no test " + name);
         return text.substring(start, text.indexOf("\n    }\n", start));
