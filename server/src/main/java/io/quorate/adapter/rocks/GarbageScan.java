@@ -11,6 +11,7 @@ import org.rocksdb.Slice;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Measures how much of a family's space holds no live row, by comparing the rows with their files.
@@ -23,6 +24,9 @@ final class GarbageScan {
 
     /** Live rows are written anew only to free this part of their range. */
     private static final int GARBAGE_PART = 4;
+
+    /** On a disk that is nearly full, garbage counts so many times. */
+    private static final int SHORT_WEIGHT = 4;
 
     /** One step reads so many live rows: half of a file that a compaction makes. */
     private static final long STEP_BYTES_MAX = 32 << 20;
@@ -46,7 +50,7 @@ final class GarbageScan {
     }
 
     /** A range of keys without its end, and about how many bytes it takes and would need. */
-    static final class Usage {
+    final class Usage {
         final byte[] from;
         final byte[] to;
         final long storedBytes;
@@ -64,15 +68,17 @@ final class GarbageScan {
         }
 
         boolean isWorthCompacting() {
-            long garbage = storedBytes - liveBytes;
+            long garbage = weighted(storedBytes - liveBytes);
             return garbage >= GARBAGE_BYTES_MIN && garbage >= storedBytes / GARBAGE_PART;
         }
     }
 
     private final RocksDB db;
     private final ColumnFamilyHandle family;
+    private final BooleanSupplier isShortOfSpace;
 
-    GarbageScan(RocksDB db, ColumnFamilyHandle family) {
+    GarbageScan(RocksDB db, ColumnFamilyHandle family, BooleanSupplier isShortOfSpace) {
+        this.isShortOfSpace = isShortOfSpace;
         this.db = db;
         this.family = family;
     }
@@ -80,7 +86,7 @@ final class GarbageScan {
     /** Measures the next range. If enough garbage lies before the first row, it ends there. */
     Usage next(byte[] from) throws RocksDBException {
         long rest = storedBytes(from, END);
-        if (rest < GARBAGE_BYTES_MIN) return new Usage(from, END, rest, rest);
+        if (weighted(rest) < GARBAGE_BYTES_MIN) return new Usage(from, END, rest, rest);
         try (var options = new ReadOptions().setFillCache(false);
                 RocksIterator rows = db.newIterator(family, options)) {
             rows.seek(from);
@@ -95,6 +101,10 @@ final class GarbageScan {
             }
             return upTo(rows, from, live);
         }
+    }
+
+    private long weighted(long bytes) {
+        return isShortOfSpace.getAsBoolean() ? SHORT_WEIGHT * bytes : bytes;
     }
 
     private Usage upTo(RocksIterator rows, byte[] from, long liveBytes) throws RocksDBException {

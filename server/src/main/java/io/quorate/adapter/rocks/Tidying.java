@@ -154,7 +154,7 @@ final class Tidying implements AutoCloseable {
         Passes(Family family, ColumnFamilyHandle handle) {
             this.family = family;
             this.handle = handle;
-            this.scan = new GarbageScan(db, handle);
+            this.scan = new GarbageScan(db, handle, Tidying.this::isShortOfSpace);
         }
 
         boolean isDue() {
