@@ -19,7 +19,7 @@ final class ClientModuleIT {
 
     /** The libraries of kvctl that the client does not bring. */
     private static final String OF_KVCTL =
-            "(picocli|jline|jackson|HdrHistogram|listenablefuture|j2objc|animal).*";
+            "(picocli|jline|jackson|fastcsv|HdrHistogram|listenablefuture|j2objc|animal).*";
 
     private static final String PROGRAM =
             """
