@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,19 +57,19 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {Release.FIRST, Release.SECOND})
-    void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(String release) throws IOException {
+    @CsvSource({Release.FIRST + ", since, today", Release.SECOND + ", greeting, hello again"})
+    void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(
+            String release, String key, String value) throws IOException {
         unpack(release);
         List<Place> places = IntStream.rangeClosed(1, 3).mapToObj(this::placeOf).toList();
         try (var cluster = LocalCluster.startedAt("released", places, "--engine", "raft")) {
             assertAnswers(release, cluster, Long.MAX_VALUE);
             String session = released.resolve("session").toString();
-            assertEquals("today\n", cluster.kvctl(0, "--session", session, "get", "since").text());
+            assertEquals(value + "\n", cluster.kvctl(0, "--session", session, "get", key).text());
 
-            oldKvctl(release, cluster, "put", "--session", session, "since", "now").expect(0);
+            oldKvctl(release, cluster, "put", "--session", session, key, "now").expect(0);
             assertEquals(
-                    "now\n",
-                    oldKvctl(release, cluster, "get", "--session", session, "since").text());
+                    "now\n", oldKvctl(release, cluster, "get", "--session", session, key).text());
             cluster.kvctl(0, "keyspace", "create", "apart", "--group", "new");
             Finished refused =
                     oldKvctl(Release.FIRST, cluster, "--keyspace", "apart", "put", "k", "v")
