@@ -178,7 +178,7 @@ public final class Keyspaces {
 
     /**
      * Makes a quorum keyspace stop waiting for removed replicas that do not answer. The writes that
-     * only they have are lost for good, and those may be all.
+     * only they have are lost permanently, and those may be all.
      */
     public RecoveryResult recoverWithDataLoss(String name) {
         var request = RecoverKeyspaceRequest.newBuilder().setName(name).setAcceptDataLoss(true);

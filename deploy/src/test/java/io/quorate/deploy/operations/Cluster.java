@@ -77,7 +77,7 @@ final class Cluster implements AutoCloseable {
         updateBalancer();
     }
 
-    /** Ends a node for good. */
+    /** Ends a node that will not start again. */
     void discard(Member member) {
         members.remove(member);
         machines.remove(member);
