@@ -169,8 +169,9 @@ final class RingCallsTest {
             var late =
                     KvGrpc.newBlockingStub(channel)
                             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(group));
-            assertFalse(sent.isEmpty());
-            for (DeleteRequest request : sent) assertEquals(0, late.delete(request).getDeleted());
+            assertEquals(2, sent.size());
+            assertEquals(1, late.delete(sent.getFirst()).getDeleted(), "the read finds a value");
+            assertEquals(0, late.delete(sent.getLast()).getDeleted());
         } finally {
             channel.shutdownNow();
         }

@@ -25,6 +25,7 @@ final class RingDelete<Q extends MessageLite, R, T extends Answer>
     private final Context callerContext = Context.current();
     private volatile Undertaking call;
     private volatile boolean isCancelled;
+    private long found;
 
     RingDelete(
             Leg leg,
@@ -65,12 +66,19 @@ final class RingDelete<Q extends MessageLite, R, T extends Answer>
     public void succeeded(T result) {
         Header header = result.header();
         if (header.quorum().filter(receipt -> receipt.writes().isEmpty()).isEmpty()) {
-            caller.succeeded(result);
+            caller.succeeded(counted(result));
             return;
         }
-        callerContext.run(() -> call = call(options.replacing(header.context()), caller));
+        found = ((DeleteResult) result).count();
+        callerContext.run(() -> call = call(options.replacing(header.context()), this));
         call.begin();
         if (isCancelled) call.cancelFromOutside();
+    }
+
+    /** The coordinator counts what it had itself, and it may not have had the value yet. */
+    @SuppressWarnings("unchecked") // the result of a delete is a DeleteResult
+    private T counted(T result) {
+        return found == 0 ? result : (T) new DeleteResult(result.header(), found);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.quorate.core.placement.Zones;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What one ring has to work with. The measure is the keyspace's own R and W.
@@ -42,6 +43,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     /**
      * Safe if R and W replicas serve once the newcomers have joined. A ring that has too few
      * already must not block its own repair, so there a change is safe unless it leaves fewer.
+     * Giving up W replicas that are down is never safe.
      *
      * @param cluster group 1's members before the change
      */
@@ -52,16 +54,20 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         present.addAll(up);
         Ring next = ring.after(new RingChange.Follow(), voters, zones);
         int after = servingInTheEnd(next, present);
-        if (after >= needed()) return Impact.safe(count(after) + pause(next) + loss(next));
+        SortedSet<NodeId> lost = lostWith(next, cluster);
+        String loss = remark("it loses the writes that only these have", lost);
+        // W=1 promises nothing once a disk is lost, so its owner is warned and not refused.
+        boolean keepsWrites = lost.isEmpty() || ring.settings().w() == 1;
+        if (after >= needed()) return new Impact(keepsWrites, count(after) + pause(next) + loss);
         Ring unchanged = ring.after(new RingChange.Follow(), cluster.nextVoters(), zones);
         SortedSet<NodeId> absent = without(next.holders(), present);
         boolean hasNewcomers = !serving.containsAll(among(next.replicas(), present));
         return new Impact(
-                after >= servingInTheEnd(unchanged, present),
+                keepsWrites && after >= servingInTheEnd(unchanged, present),
                 count(after)
                         + remark(hasNewcomers ? "no replica can join without" : "down", absent)
                         + (voters.size() < needed() ? "; too few voters would be left" : "")
-                        + loss(next));
+                        + loss);
     }
 
     /** A newcomer needs every other replica, and every leaver unless some holder has the data. */
@@ -82,13 +88,13 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      * A serving replica gives silent leavers up. Copies that went with earlier removals count too,
      * until their successors have joined.
      */
-    private String loss(Ring next) {
+    private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
         SortedSet<NodeId> joining = without(ring.at(Ring.Stage.NEW), serving);
         int kept = without(without(ring.holders(), silent), joining).size();
-        boolean loses =
-                !serving.isEmpty() && ring.settings().copies() - kept >= ring.settings().w();
-        return loses ? remark("it loses the writes that only these have", silent) : "";
+        int members = Math.max(cluster.voters().size(), ring.holders().size());
+        int gone = Math.min(ring.settings().copies(), members) - kept;
+        return !serving.isEmpty() && gone >= ring.settings().w() ? silent : new TreeSet<>();
     }
 
     private int needed() {

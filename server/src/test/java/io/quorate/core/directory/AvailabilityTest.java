@@ -161,6 +161,19 @@ final class AvailabilityTest {
     }
 
     @Test
+    void aRemovalThatLosesAcknowledgedWritesIsRefused() {
+        Ring ring = ring("123", 2, 2);
+        assertFalse(change(ring, "345", "3", "12345", "345").isSafe());
+        assertTrue(change(ring, "345", "3", "12345", "2345").isSafe());
+        var left = new RingChange.Left(ring.seatOf(new NodeId("n1")).orElseThrow());
+        Ring waiting =
+                ring.after(new RingChange.Follow(), ids("2345"), Zones.NONE)
+                        .after(left, ids("2345"), Zones.NONE);
+        assertFalse(change(waiting, "345", "3", "2345", "345").isSafe());
+        assertTrue(change(ring("123", 1, 1), "2345", "23", "12345", "2345").isSafe());
+    }
+
+    @Test
     void aRemovalThatLeavesARingDownSaysWhoseWritesItLoses() {
         String reason = change(ring("123", 2, 1), "345", "3", "12345", "2345").reason();
         assertTrue(reason.endsWith("it loses the writes that only these have: n1"), reason);

@@ -93,6 +93,11 @@ public final class RingKv implements BindableService {
                     found ->
                             DeleteResponse.newBuilder()
                                     .setHeader(replies.ofContext(found))
+                                    .setDeleted(
+                                            Math.min(
+                                                    1,
+                                                    RingRange.values(found.items().getFirst())
+                                                            .size()))
                                     .build());
             return;
         }
