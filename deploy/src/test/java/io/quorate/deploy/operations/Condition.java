@@ -25,7 +25,8 @@ enum Condition {
     HUNG("503 .*the disk hangs.*", "has a disk that hangs", "has a disk that hangs", "DiskHangs");
 
     /** The alerts that may be true whenever a member does no work. */
-    static final List<String> ALERTS_OF_ALL = List.of("MemberLags", "QuorumKeyspaceDegraded");
+    static final List<String> ALERTS_OF_ALL =
+            List.of("MemberLags", "GroupLags", "QuorumKeyspaceDegraded");
 
     /** A pattern for the status and the body of its {@code /readyz}. */
     final String readyz;

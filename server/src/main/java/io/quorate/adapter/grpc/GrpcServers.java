@@ -37,6 +37,7 @@ import io.quorate.adapter.grpc.watch.WireEvents;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.replica.Failure;
 import io.quorate.replica.node.Mailboxes;
 
 import java.io.IOException;
@@ -129,7 +130,14 @@ public final class GrpcServers {
         List<Connections> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
         var expiredWrites = new ExpiredWriteFilter(serving.pausedNanos());
-        var meantForHere = new MeantForHere(links.self().clusterId());
+        var meantForHere =
+                new MeantForHere(
+                        links.self().clusterId(),
+                        () ->
+                                serving.refusal()
+                                        .get()
+                                        .filter(Failure.DiskLost.class::isInstance)
+                                        .map(new Failures(links.directory())::of));
         var forwarder =
                 new MemberForwarder(
                         loop,

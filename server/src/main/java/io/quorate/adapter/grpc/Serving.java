@@ -4,10 +4,13 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.replica.Failure;
 import io.quorate.replica.snapshot.ByteRate;
 
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the services of all groups share.
@@ -16,6 +19,7 @@ import java.util.function.LongSupplier;
  * @param backups the rate for all clients that save snapshots
  * @param calls learns which calls clients make
  * @param pausedNanos how long what the loop reads now may have waited, because it stood still
+ * @param refusal why this node refuses every request, if it does
  */
 public record Serving(
         EventLoop loop,
@@ -25,4 +29,5 @@ public record Serving(
         Executor pool,
         ByteRate backups,
         CallListener calls,
-        LongSupplier pausedNanos) {}
+        LongSupplier pausedNanos,
+        Supplier<Optional<Failure>> refusal) {}

@@ -268,6 +268,11 @@ public final class Residents implements Mailboxes {
         return hasRoom && !isDiskStalled && !isRefusing();
     }
 
+    /** Why every request is refused, if it is. */
+    public Optional<Failure> refusal() {
+        return obstacle;
+    }
+
     /** Whether every request is refused. */
     public boolean isRefusing() {
         return obstacle.isPresent();

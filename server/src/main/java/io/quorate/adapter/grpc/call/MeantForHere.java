@@ -10,6 +10,9 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.LeaderHint;
 import io.quorate.wire.ClusterHeader;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /**
  * Refuses calls that are meant for another cluster before anything reads them. From a client's
  * machine, the address that a member names may lead to another server, which may belong to another
@@ -22,8 +25,14 @@ public final class MeantForHere implements ServerInterceptor {
 
     private final long clusterId;
     private final String name;
+    private final Supplier<Optional<StatusRuntimeException>> lostDisk;
 
-    public MeantForHere(long clusterId) {
+    /**
+     * @param lostDisk the refusal of a node that has lost its disk. Such a member of a restored
+     *     cluster has the wrong cluster id, which is not the cause that its caller should be told
+     */
+    public MeantForHere(long clusterId, Supplier<Optional<StatusRuntimeException>> lostDisk) {
+        this.lostDisk = lostDisk;
         this.clusterId = clusterId;
         this.name = ClusterHeader.text(clusterId);
     }
@@ -33,7 +42,7 @@ public final class MeantForHere implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         String meant = headers.get(ClusterHeader.KEY);
         if (meant == null || meant.equals(name)) return next.startCall(call, headers);
-        StatusRuntimeException refusal = refusal(meant);
+        StatusRuntimeException refusal = lostDisk.get().orElseGet(() -> refusal(meant));
         call.close(refusal.getStatus(), refusal.getTrailers());
         return new ServerCall.Listener<>() {};
     }

@@ -97,8 +97,9 @@ final class Handshake {
         if (hello.getClusterId() != self.clusterId()) {
             return Optional.of(
                     ("%s belongs to cluster %016x, not to %016x: do both nodes have the same"
-                                    + " --initial-cluster?")
-                            .formatted(self.node(), self.clusterId(), hello.getClusterId()));
+                                            + " --initial-cluster?")
+                                    .formatted(self.node(), self.clusterId(), hello.getClusterId())
+                            + lostDiskOfStranger(hello).map(why -> " " + why).orElse(""));
         }
         if (!hello.getTo().equals(self.node().name())) {
             return Optional.of(
@@ -139,6 +140,26 @@ final class Handshake {
                     "%s cannot store that it met '%s': %s"
                             .formatted(self.node(), from, failed.getCause().getMessage()));
         }
+    }
+
+    /**
+     * The id of a restored cluster depends on its backup. So a member that comes back on an empty
+     * disk computes another id. Its name and address show that it is no stranger.
+     */
+    private Optional<String> lostDiskOfStranger(Hello hello) {
+        if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))
+            return Optional.empty();
+        var from = new NodeId(hello.getFrom());
+        return status
+                .get()
+                .members()
+                .find(from)
+                .filter(member -> member.address().equals(hello.getPeerAddress()))
+                .stream()
+                .flatMapToLong(member -> member.incarnation().stream())
+                .filter(known -> known != hello.getIncarnation())
+                .mapToObj(known -> lostItsDisk(from, known, hello.getIncarnation()))
+                .findAny();
     }
 
     /** Whether a peer refused this node because it knows the node by another data directory. */

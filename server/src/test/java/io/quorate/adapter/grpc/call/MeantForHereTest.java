@@ -23,7 +23,7 @@ class MeantForHereTest {
 
     private static final long HERE = 0xC0FFEE;
 
-    private final MeantForHere guard = new MeantForHere(HERE);
+    private final MeantForHere guard = new MeantForHere(HERE, Optional::empty);
 
     @Test
     void callsForThisClusterAndCallsThatNameNonePass() {

@@ -101,6 +101,15 @@ final class HandshakeTest {
         assertEquals(Optional.empty(), atN1.whyNotWelcome(handshake(N2, 22, 7).helloTo(N1)));
     }
 
+    /** Without the backup, it computes the id that the cluster would have had without one. */
+    @Test
+    void aMemberOfARestoredClusterLearnsThatItLostItsDisk() {
+        status = committedUpTo(5, OptionalLong.of(21));
+        assertTrue(Handshake.isLostDisk(objectionTo(hello -> hello.setClusterId(8))));
+        String ofStranger = objectionTo(hello -> hello.setClusterId(8).setPeerAddress("other:2"));
+        assertTrue(ofStranger.endsWith("the same --initial-cluster?"), ofStranger);
+    }
+
     @Test
     void whoeverIsNotOfThisClusterIsRefused() {
         assertTrue(
