@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Four members whose network loses everything, so that a test plays the peers of one of them. The
@@ -72,6 +73,28 @@ abstract class ScriptedScene extends RingScene {
         deliver(from, to, message);
         time.pass(50);
         return List.copyOf(heard);
+    }
+
+    /** Some members tell a the same, several times in each beat. */
+    void keepReporting(long millis, Report report, RingNode... members) {
+        for (long end = time.millis() + millis; time.millis() < end; time.pass(200)) {
+            for (RingNode member : members) deliver(member, a, new Message.Compared(report));
+        }
+    }
+
+    /** Runs of one dot each, in an old life of b. */
+    static Dots scattered(int runs) {
+        long first = Dot.first(1, 1).number();
+        return Dots.of(
+                LongStream.range(0, runs)
+                        .mapToObj(run -> new Dots.Run(first + 2 * run, first + 2 * run + 1))
+                        .toList());
+    }
+
+    /** The answer to a pull of dots that were all closed. */
+    static Message closed(Dots dots) {
+        return new Message.Missing(
+                new TreeMap<>(), new Page(new TreeMap<>(), Optional.empty(), dots), dots);
     }
 
     void startJoining(RingNode replica) {

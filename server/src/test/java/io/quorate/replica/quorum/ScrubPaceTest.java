@@ -1,0 +1,93 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.dynamo.Condition;
+import io.quorate.core.dynamo.Message;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingStatus;
+
+import org.junit.jupiter.api.Test;
+
+/** When a replica scrubs, and how fast. */
+class ScrubPaceTest extends ScriptedScene {
+
+    private static final long HOUR_MILLIS = 3_600_000;
+
+    /** Less than the large rows take at the pace of a regular scrub. */
+    private static final long URGENT_MILLIS = 150;
+
+    private void putLargeRows() {
+        for (int key = 0; key < 4; key++)
+            done(call(a, write(1, Bytes.utf8("k" + key), "x".repeat(600_000), BLIND)));
+    }
+
+    private boolean scrubsWithin(long millis) {
+        long before = a.count(RingStatus.Count.SCRUBS);
+        return time.reaches(millis, () -> a.count(RingStatus.Count.SCRUBS) > before);
+    }
+
+    /** The earlier ring comes to rest too, or it would beat through all the hours. */
+    private void beAlone() {
+        cluster.heal();
+        beginApart(1, SMALL_PAGES);
+        cluster.heal();
+    }
+
+    @Test
+    void writesDoNotPutTheScrubOffAndAnOutsiderHasNone() {
+        beAlone();
+        for (int hour = 0; hour < 7; hour++) {
+            putKeys(a, 1, "k" + hour);
+            time.pass(HOUR_MILLIS);
+        }
+        assertEquals(1, a.count(RingStatus.Count.SCRUBS));
+        assertEquals(0, outsider.count(RingStatus.Count.SCRUBS));
+    }
+
+    @Test
+    void aRegularScrubTakesItsTime() {
+        beAlone();
+        putLargeRows();
+        assertTrue(scrubsWithin(7 * HOUR_MILLIS));
+        assertFalse(scrubsWithin(6 * HOUR_MILLIS + URGENT_MILLIS));
+        assertTrue(scrubsWithin(1_000));
+    }
+
+    @Test
+    void aScrubThatAWalkWaitsForHurriesEvenOnAFullDisk() {
+        putLargeRows();
+        a.fillDisk();
+        deliver(b, a, new Message.Walk(1, Bytes.EMPTY));
+        assertTrue(scrubsWithin(URGENT_MILLIS));
+    }
+
+    @Test
+    void aScrubOfADamagedReplicaHurriesAndCountsOneLoss() {
+        putLargeRows();
+        a.rot(CART);
+        deliver(b, a, new Message.Merge(1, CART, MILK));
+        assertTrue(scrubsWithin(URGENT_MILLIS));
+        assertEquals(1, a.count(RingStatus.Count.LOSSES));
+    }
+
+    @Test
+    void aScrubForStraysHurries() {
+        beginApart(2, new RingLimits(2, 1 << 20, 0, 1 << 20, 1 << 20, 1 << 20));
+        putLargeRows();
+        deliver(b, a, new Message.Merge(1, CART, MILK));
+        deliver(b, a, new Message.Compared(report(Condition.SERVING, Dots.NONE)));
+        await(() -> a.clock().seen().covers(DOT));
+        assertTrue(scrubsWithin(URGENT_MILLIS));
+    }
+
+    @Test
+    void onlyTheFirstPageOfAWalkWaitsForAScrub() {
+        assertEquals(1, answers(Message.Walked.class, b, a, new Message.Walk(1, CART)).size());
+        assertEquals(0, a.count(RingStatus.Count.SCRUBS));
+    }
+}

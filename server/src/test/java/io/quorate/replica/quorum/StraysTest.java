@@ -1,0 +1,123 @@
+package io.quorate.replica.quorum;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Dots;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.Condition;
+import io.quorate.core.dynamo.Message;
+import io.quorate.core.dynamo.Report;
+import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.placement.Zones;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** A replica a with a value whose dot is not in its clock, and its only peer b. */
+class StraysTest extends ScriptedScene {
+
+    private static final RingLimits NO_GAPS =
+            new RingLimits(2, 1 << 20, 0, 1 << 20, 1 << 20, 1 << 20);
+    private static final Report CALM = report(Condition.SERVING, Dots.NONE);
+    private static final Dot OTHER = Dot.first(1, 7);
+
+    StraysTest() {
+        beginApart(2, NO_GAPS);
+    }
+
+    private void leaveAStray() {
+        deliver(b, a, new Message.Merge(1, CART, MILK));
+        assertEquals(Dots.of(DOT), a.clock().strays());
+    }
+
+    private boolean isAdopted() {
+        return a.clock().seen().covers(DOT);
+    }
+
+    @Test
+    void aStrayThatNoPeerHasJoinsTheClock() {
+        leaveAStray();
+        keepReporting(2_000, CALM, b);
+        assertTrue(isAdopted());
+        assertEquals(Dots.NONE, a.clock().strays());
+    }
+
+    @Test
+    void aStrayThatAPeerHasIsLeftToAntiEntropy() {
+        leaveAStray();
+        keepReporting(2_000, report(Condition.SERVING, Dots.of(DOT)), b);
+        assertFalse(isAdopted());
+    }
+
+    @Test
+    void noStrayIsAdoptedDuringAWalk() {
+        leaveAStray();
+        Dots pruned = Dots.of(OTHER);
+        keepReporting(2_000, new Report(Condition.SERVING, pruned, pruned, 0, true, Dots.NONE), b);
+        assertFalse(isAdopted());
+    }
+
+    @Test
+    void aLeaverAdoptsNoStray() {
+        leaveAStray();
+        cluster.hasDirectory = false;
+        cluster.ring = cluster.ring.after(new RingChange.Follow(), List.of(b.id), Zones.NONE);
+        deliver(b, a, new Message.NewRing(cluster.ring));
+        keepReporting(2_000, CALM, b);
+        assertFalse(isAdopted());
+    }
+
+    @Test
+    void aScrubForAWalkNeitherAdoptsNorForgetsAStray() {
+        deliver(b, a, new Message.Compared(report(Condition.SERVING, Dots.of(DOT))));
+        leaveAStray();
+        assertEquals(
+                1, answers(Message.Walked.class, b, a, new Message.Walk(1, Bytes.EMPTY)).size());
+        assertFalse(isAdopted());
+        assertEquals(Dots.of(DOT), a.clock().strays());
+    }
+
+    @Test
+    void aStrayThatComesBehindTheScrubIsNotForgotten() {
+        for (int key = 0; key < 20; key++) putKeys(a, 1, "k" + key);
+        leaveAStray();
+        deliver(b, a, new Message.Compared(CALM));
+        await(this::isAdopted);
+        deliver(b, a, new Message.Merge(2, Bytes.utf8("a"), row(OTHER, 4)));
+        await(() -> a.count(RingStatus.Count.SCRUBS) == 1);
+        time.pass(5);
+        assertTrue(a.clock().strays().covers(OTHER));
+    }
+
+    @Test
+    void aReplicaWithoutStraysDoesNotScrubForThem() {
+        keepReporting(2_000, CALM, b);
+        assertEquals(0, a.count(RingStatus.Count.SCRUBS));
+    }
+
+    @Test
+    void aClockWithoutRoomForStraysDoesNotScrubForThem() {
+        deliver(b, a, closed(scattered(RowCodec.RUNS_MAX / 4)));
+        leaveAStray();
+        keepReporting(2_000, CALM, b);
+        assertEquals(0, a.count(RingStatus.Count.SCRUBS));
+    }
+
+    @Test
+    void aStrayKeepsGapsOpenBeforeItIsForced() {
+        a.isJournalStalled = true;
+        deliver(b, a, new Message.Merge(1, CART, row(Dot.first(0, 1), 4)));
+        a.fillDisk(); // so that no scrub adopts it
+        keepReporting(10_000, CALM, b, c, outsider);
+        a.mend();
+        time.pass(100);
+        assertEquals(Dots.NONE, a.clock().closed());
+    }
+}
