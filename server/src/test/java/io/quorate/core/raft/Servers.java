@@ -37,11 +37,22 @@ final class Servers {
     final LogMemory neighbour = LogMemory.defaults();
 
     private final RaftEngine engine;
-    private long nowNanos = MILLISECOND;
+    private long nowNanos;
     private long lastTicket;
     private long nextRequest = 1;
 
     private Servers(int voters, int learners, int self, RaftConfig config, Recovered recovered) {
+        this(voters, learners, self, config, recovered, MILLISECOND);
+    }
+
+    private Servers(
+            int voters,
+            int learners,
+            int self,
+            RaftConfig config,
+            Recovered recovered,
+            long startNanos) {
+        nowNanos = startNanos;
         var voterIds = new TreeSet<NodeId>();
         var learnerIds = new TreeSet<NodeId>();
         for (int i = 1; i <= voters + learners; i++)
@@ -80,6 +91,13 @@ final class Servers {
         long quietNanos = config.isLeaseOn() ? config.electionTimeoutNanos() : 0;
         var promise = new Promise(term, Optional.empty(), quietNanos);
         return started(config, promise, entryTerms);
+    }
+
+    /** One whose clock begins an hour below zero, as {@link System#nanoTime} may. */
+    static Servers belowZero(RaftConfig config, long term) {
+        var promise = new Promise(term, Optional.empty(), config.electionTimeoutNanos());
+        var recovered = new Recovered(promise, LogId.NONE, List.of());
+        return new Servers(3, 0, 1, config, recovered, -3_600_000 * MILLISECOND);
     }
 
     /** One that starts with these settings, and this promise on its disk. */
