@@ -105,6 +105,8 @@ final class ClientImportsTest {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorate.cli.bench..")
+                .and()
+                .haveSimpleNameNotEndingWith("Command")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("picocli..")

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Saves group 1, and then each group that its snapshot names, one after the other. */
+/** Writes a backup. It saves group 1, and then each group that its snapshot names, one after the other. */
 final class Backup {
 
     /** What to do with a state that no majority has confirmed. */

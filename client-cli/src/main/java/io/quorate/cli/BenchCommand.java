@@ -120,17 +120,17 @@ final class BenchCommand extends Subcommand {
     @Mixin private WriteQuorum writeQuorum;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return readQuorum.over(writeQuorum.options());
     }
 
     @Override
-    Transport transport() {
+    protected Transport transport() {
         return Transport.EPOLL;
     }
 
     @Override
-    Batching batching() {
+    protected Batching batching() {
         return pipeline ? Batching.ALWAYS : Batching.NEVER;
     }
 
@@ -142,7 +142,7 @@ final class BenchCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (verb != Verb.get) refuse("on 'bench " + verb + "'", "--no-load");
         if (verb == Verb.load) refuse("on 'bench load'", "--clients", "--seconds", "--warmup");
         check("--clients", clients, 1, CLIENTS_MAX);

@@ -36,10 +36,10 @@ abstract class CheckedMemberChange extends MemberChange {
     }
 
     @Override
-    final int run(KvClient client, Streams streams) throws IOException {
+    protected final int run(KvClient client, Streams streams) throws IOException {
         if (!isDryRun) return super.run(client, streams);
         refuse("in a dry run", "--wait", "--force");
-        CheckResult result = result(check(client.cluster().checks()));
+        CheckResult result = Futures.await(check(client.cluster().checks()));
         if (wantsJson()) {
             streams.line(CheckReport.json(result, result.safe()));
         } else {

@@ -20,10 +20,10 @@ interface Clients {
     KvClient open(
             List<String> endpoints, RequestOptions options, Transport transport, Batching batching);
 
-    /** The client's command is over. */
+    /** The client's command has finished. */
     void over(KvClient client);
 
-    /** Ends the client's command, and so its calls. May be called from any thread. */
+    /** Aborts the client's command, and so its calls. May be called from any thread. */
     void end(KvClient client);
 
     private static KvClient opened(

@@ -36,7 +36,7 @@ record ClusterView(MemberStatus best, boolean isLeader) {
     }
 
     /**
-     * An address for each member, also for those that are down. For a member that answers only
+     * An address for each member, including those that are down. For a member that answers only
      * through an endpoint, it is that endpoint.
      *
      * @throws KvException if no member answers

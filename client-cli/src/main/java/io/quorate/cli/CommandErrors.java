@@ -39,7 +39,7 @@ final class CommandErrors {
         return ExitCode.USAGE;
     }
 
-    /** What somebody may have meant by a word that kvctl does not know. */
+    /** What the user may have meant by a word that kvctl does not know. */
     private static Optional<String> hint(ParameterException wrong) {
         if (!(wrong instanceof UnmatchedArgumentException unmatched)) return Optional.empty();
         if (unmatched.isUnknownOption()) return unmatched.getSuggestions().stream().findFirst();

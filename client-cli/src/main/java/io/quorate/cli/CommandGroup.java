@@ -12,11 +12,11 @@ abstract class CommandGroup implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @ParentCommand private Kvctl kvctl;
+    @ParentCommand private CommandContext context;
 
-    /** The command line that this group belongs to. */
-    final Kvctl kvctl() {
-        return kvctl;
+    /** The context for the commands of this group. */
+    final CommandContext context() {
+        return context;
     }
 
     @Override

@@ -42,7 +42,7 @@ final class CommandHint {
                     entry("save", "snapshot save"),
                     entry("backup", "snapshot save"));
 
-    /** Nobody is led by a mere likeness to a command that takes something away or moves it. */
+    /** Commands that remove or move something are never suggested for a similar spelling alone. */
     private static final Set<String> NEVER_GUESSED =
             Set.of("delete", "compact", "transfer-leader", "remove", "replace", "revoke", "import");
 

@@ -46,7 +46,7 @@ final class CompactCommand extends InKeyspace {
     private boolean waits;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (revision < 1) throw usage("REVISION must be 1 or more, not " + revision);
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         KvClient there = namesKeyspace() ? inGroup(client) : inFirstGroup(client);

@@ -68,12 +68,12 @@ final class DeleteCommand extends WriteCommand {
     @Mixin private SeenOption seen;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return r.map(writeQuorum.options()::withR).orElseGet(writeQuorum::options);
     }
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         Keys unwanted = named.keys();
         if (seen.context().isPresent()) {
             refuse("with --seen", "--r");

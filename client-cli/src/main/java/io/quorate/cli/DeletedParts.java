@@ -32,7 +32,7 @@ final class DeletedParts {
         return count.get();
     }
 
-    /** Deletes the whole range, and returns the answer of the last part with the count of all. */
+    /** Deletes the whole range, and returns the response of the last part with the count of all. */
     DeleteResult run() {
         while (true) {
             Bytes next = next();

@@ -44,7 +44,7 @@ final class DigestCommand extends InKeyspace {
             List.of(Verdict.DIVIDED, Verdict.UNSOUND, Verdict.OTHER, Verdict.ALIKE);
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
         List<DigestComparison> groups =
                 asked.stream()
@@ -55,7 +55,7 @@ final class DigestCommand extends InKeyspace {
                         .toList();
         boolean areAlike = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
         // A group that did not answer fails the command, but hides no difference in another one.
-        if (areAlike) asked.forEach(MemberChange::result);
+        if (areAlike) asked.forEach(Futures::await);
         if (wantsJson()) streams.line(json(groups));
         else print(groups, streams);
         return areAlike ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;

@@ -3,7 +3,7 @@ package io.quorate.cli;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Names the temporary file that is written and then renamed. No other process writes to it. */
+/** Names the temporary file of an atomic write, which is then renamed. No other process writes to it. */
 final class Draft {
 
     private static final AtomicLong LAST = new AtomicLong();

@@ -85,7 +85,7 @@ final class ElectCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (listen == value.isPresent()) throw usage("give either VALUE or --listen");
         if (once && !listen) throw usage("--once needs --listen");
         if (!listen) return stand(client, streams);

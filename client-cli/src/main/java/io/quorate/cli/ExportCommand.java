@@ -53,7 +53,7 @@ final class ExportCommand extends MoveCommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (file.equals(STANDARD)) refuse("without a FILE", "--resume");
         var export = new Export(client, keyspace(), prefix());
         try {

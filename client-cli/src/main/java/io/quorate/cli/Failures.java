@@ -69,7 +69,7 @@ final class Failures {
     }
 
     /**
-     * The line for people.
+     * The error message as text.
      *
      * @param verb the subcommand
      */
@@ -83,12 +83,12 @@ final class Failures {
         return SpecialCase.of(why).map(SpecialCase::what).orElse(what(why.reason())) + facts;
     }
 
-    /** The line for programs if a part of the command was done. */
+    /** The error message as JSON if a part of the command was done. */
     static String partlyJson(String verb, KvException why, String done) {
         return json(verb, word(why.reason()), Outcome.UNKNOWN, done, why.leader());
     }
 
-    /** The line for programs. */
+    /** The error message as JSON. */
     static String json(String verb, KvException why) {
         return json(verb, word(why.reason()), why.outcome(), why.facts(), why.leader());
     }
@@ -98,7 +98,7 @@ final class Failures {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
 
-    /** The line for programs if kvctl asked no member, so that nothing was changed. */
+    /** The error message as JSON if kvctl asked no member, so that nothing was changed. */
     static String json(String verb, String reason, String facts) {
         return json(verb, reason, Outcome.NOT_DONE, facts, LeaderHint.NONE);
     }

@@ -12,14 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one process at a time read a file and replace it. The process locks a second file beside it,
+ * A lock file. It lets one process at a time read a file and replace it. The process locks a second file beside it,
  * because a lock on a file that is replaced stops nobody. When it is done, it removes the lock file
  * and writes a mark into it: a process that opened the lock file before sees the mark and tries
  * again. A lock file that a killed process leaves behind does not count as a lock.
  */
 final class FileTurn implements AutoCloseable {
 
-    /** A turn writes a few bytes to the disk. A process that takes longer is stuck. */
+    /** The holder writes a few bytes to the disk. A process that takes longer is stuck. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /** The mark in a lock file that has been removed. */
@@ -39,9 +39,9 @@ final class FileTurn implements AutoCloseable {
     }
 
     /**
-     * Waits for the turn.
+     * Waits for the lock.
      *
-     * @throws IOException if the turn does not come in time, or if the directory cannot be written
+     * @throws IOException if the lock is not free in time, or if the directory cannot be written
      */
     static FileTurn at(Path file) throws IOException {
         Path path = file.resolveSibling(file.getFileName() + ".lock");
@@ -77,7 +77,7 @@ final class FileTurn implements AutoCloseable {
     }
 
     /**
-     * Some file systems have no locks. There every process has its turn at once, and the last write
+     * Some file systems have no locks. There every process gets the lock at once, and the last write
      * wins.
      */
     private static boolean isLocked(FileChannel channel) {

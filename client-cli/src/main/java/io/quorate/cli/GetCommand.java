@@ -61,7 +61,7 @@ final class GetCommand extends KvCommand {
     @Mixin private ReadQuorum readQuorum;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return readQuorum.over(QuorumOptions.DEFAULT);
     }
 
@@ -71,7 +71,7 @@ final class GetCommand extends KvCommand {
     }
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         if (isSeveral()) refuse("with several keys", "--raw");
         int code = ExitCode.DONE;
         Optional<Header> moment = Optional.empty();

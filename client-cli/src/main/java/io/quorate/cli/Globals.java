@@ -9,6 +9,7 @@ import io.quorate.client.Transport;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -17,6 +18,7 @@ import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -172,7 +174,7 @@ final class Globals {
                 last.getCommand() instanceof SharedOption.User user
                         && user.uses().contains(SharedOption.ENDPOINTS);
         if (!asks || commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) return;
-        if (context.isPresent() && streams.in() instanceof Shell.NoInput) {
+        if (context.isPresent() && streams.in() instanceof Streams.NoInput) {
             throw new ParameterException(last, "a shell has one context: name it before 'shell'");
         }
         Predicate<String> isOpen = option -> !winsOverContext(option, commands, streams);
@@ -189,13 +191,19 @@ final class Globals {
         }
     }
 
+    /** The name of the environment variable that sets an option's default. */
+    static String variable(OptionSpec option) {
+        String name = option.longestName().replace("--", "").replace('-', '_');
+        return "KVCTL_" + name.toUpperCase(Locale.ROOT);
+    }
+
     private static boolean isTyped(String option, List<CommandLine> commands) {
         return commands.stream().anyMatch(each -> each.getParseResult().hasMatchedOption(option));
     }
 
     private boolean winsOverContext(String option, List<CommandLine> commands, Streams streams) {
         if (isTyped(option, commands)) return true;
-        String variable = Kvctl.variable(commands.getFirst().getCommandSpec().findOption(option));
+        String variable = variable(commands.getFirst().getCommandSpec().findOption(option));
         return context.isEmpty() && !streams.environment().getOrDefault(variable, "").isEmpty();
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
 final class GroupListCommand extends Subcommand {
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         List<GroupView> groups = GroupView.require(client, globals().endpoints());
         if (wantsJson()) {
             for (GroupView group : groups) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record GroupView(SortedMap<String, GroupStatus> byMember) {
 
     /**
-     * The groups of the members that answered a roll, ascending. A release without groups names
+     * The groups of the members that returned a status, ascending. A release without groups names
      * none.
      */
     static List<GroupView> ask(KvClient client, Roll roll) {
@@ -58,7 +58,7 @@ record GroupView(SortedMap<String, GroupStatus> byMember) {
         return groups.values().stream().map(GroupView::new).toList();
     }
 
-    /** The account of the member that knows most. */
+    /** The status from the most up-to-date member. */
     GroupStatus best() {
         return Collections.max(
                 byMember.values(),

@@ -23,14 +23,13 @@ import java.util.stream.Stream;
  */
 record Health(boolean serves, String leader, List<String> problems) {
 
-    /** A sound member of a busy cluster lacks the writes that are on their way to it. */
+    /** A healthy member of a busy cluster lacks the writes that are on their way to it. */
     private static final long LAG_REVISIONS_MAX = 10_000;
 
     private static final String LOST_DISK = "has lost its data directory";
 
     /**
-     * Asks for a linearizable read first. It waits for an election that is under way, and it
-     * unmasks a leader that has lost its majority.
+     * Asks for a linearizable read first. It waits for an election that is under way, and it detects a leader that has lost its majority.
      */
     static Health of(KvClient client, List<String> endpoints) {
         List<String> problems = new ArrayList<>();

@@ -28,7 +28,7 @@ final class HealthCommand extends Subcommand {
     private boolean needsAll;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         Health health = Health.of(client, globals().endpoints());
         streams.line(wantsJson() ? json(health) : health.words());
         if (!health.serves()) return ExitCode.UNREACHABLE;

@@ -78,7 +78,7 @@ final class ImportCommand extends MoveCommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         from.check(this, streams);
         if (isDry) refuse("with --dry-run", "--checkpoint");
         Duration ttl = fallbackTtl.orElse(Admission.TTL_MIN);

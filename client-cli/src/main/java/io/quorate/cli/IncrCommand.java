@@ -53,7 +53,7 @@ final class IncrCommand extends WriteCommand {
     private long addend;
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
             // A stale read in a session only costs an attempt, because the compare fails.

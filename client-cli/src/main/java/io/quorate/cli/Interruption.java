@@ -22,10 +22,10 @@ final class Interruption {
     private final CountDownLatch processEnds = new CountDownLatch(1);
     private Runnable ending = () -> {};
     private Duration lastWords = LAST_WORDS;
-    private boolean happened;
+    private boolean isRequested;
     private boolean isUnread;
 
-    /** Of a command whose output goes to somebody in this process. */
+    /** For a command whose output is read in this process. */
     Interruption() {
         this(() -> false);
     }
@@ -64,16 +64,16 @@ final class Interruption {
     synchronized void endBy(Runnable end, Duration needs) {
         ending = end;
         lastWords = needs;
-        if (happened) end.run();
+        if (isRequested) end.run();
     }
 
     /** Whether Ctrl-C was pressed. */
     synchronized boolean hasHappened() {
-        return happened;
+        return isRequested;
     }
 
     private synchronized Runnable begin() {
-        happened = true;
+        isRequested = true;
         return ending;
     }
 

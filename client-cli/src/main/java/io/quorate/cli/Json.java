@@ -116,7 +116,7 @@ final class Json {
         return end();
     }
 
-    /** The receipt of an answer. */
+    /** The header of a response. */
     Json header(Header header) {
         object("header")
                 .field("cluster_id", HexFormat.of().toHexDigits(header.clusterId()))

@@ -26,7 +26,7 @@ final class KeyspaceAlterCommand extends Subcommand {
     @Mixin private KeyspaceOptions options;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().alter(name, options.limits());
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
         return ExitCode.DONE;

@@ -62,7 +62,7 @@ final class KeyspaceCreateCommand extends Subcommand {
     @Mixin private KeyspaceOptions options;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = create(client.keyspaces());
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
         return ExitCode.DONE;

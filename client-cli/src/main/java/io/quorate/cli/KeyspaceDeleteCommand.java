@@ -18,7 +18,7 @@ final class KeyspaceDeleteCommand extends Subcommand {
     private String name;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().delete(name);
         streams.line(
                 wantsJson()

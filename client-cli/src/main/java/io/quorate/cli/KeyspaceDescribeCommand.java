@@ -18,7 +18,7 @@ final class KeyspaceDescribeCommand extends Subcommand {
     private String name;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().describe(name);
         streams.line(KeyspaceAnswers.text(result, wantsJson()));
         String node = result.header().node();

@@ -14,7 +14,7 @@ import java.io.IOException;
 final class KeyspaceListCommand extends Subcommand {
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         for (Keyspace keyspace : client.keyspaces().list().keyspaces()) {
             streams.line(wantsJson() ? KeyspaceAnswers.json(keyspace) : keyspace.name());
         }

@@ -34,7 +34,7 @@ final class KeyspaceRecoverCommand extends Subcommand {
     private boolean accepts;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         RecoveryResult result =
                 accepts
                         ? client.keyspaces().recoverWithDataLoss(name)

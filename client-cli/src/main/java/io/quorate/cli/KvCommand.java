@@ -27,7 +27,7 @@ abstract class KvCommand extends InKeyspace {
      *
      * @return the exit code
      */
-    abstract int run(Kv store, Streams streams) throws IOException;
+    protected abstract int run(Kv store, Streams streams) throws IOException;
 
     /** The client with the options of this command. */
     KvClient prepared(KvClient client) {
@@ -55,7 +55,7 @@ abstract class KvCommand extends InKeyspace {
     }
 
     @Override
-    final int run(KvClient plain, Streams streams) throws IOException {
+    protected final int run(KvClient plain, Streams streams) throws IOException {
         client = prepared(plain);
         if (!session.isNamed()) {
             if (session.hasGuarantees()) throw usage("--guarantees needs --session FILE");
@@ -93,7 +93,7 @@ abstract class KvCommand extends InKeyspace {
     }
 
     /**
-     * Runs a transaction. Empty if it ran but its answer is lost, so that nobody knows whether its
+     * Runs a transaction. Empty if it ran but its response is lost, so that nobody knows whether its
      * condition held. This has then told the user.
      */
     final Optional<TxnResult> decide(Kv store, Txn txn, Streams streams) {

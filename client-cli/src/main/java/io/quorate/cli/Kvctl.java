@@ -18,7 +18,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -71,7 +70,7 @@ import java.util.stream.Stream;
             "   10  'get' found several values of a key in a quorum keyspace.",
             "  130  Ctrl-C interrupted the command, and nothing was changed."
         })
-public final class Kvctl implements Callable<Integer> {
+public final class Kvctl implements Callable<Integer>, CommandContext {
 
     /** What kvctl runs if somebody types only its name. */
     private static final String[] SHELL = {"shell"};
@@ -176,7 +175,7 @@ public final class Kvctl implements Callable<Integer> {
         all.put("digest", DigestCommand::new);
         all.put("bench", BenchCommand::new);
         all.put("verify", VerifyCommand::new);
-        all.put("shell", ShellCommand::new);
+        all.put("shell", () -> new ShellCommand(Kvctl::run, Kvctl::whole));
         all.put("playground", PlaygroundCommand::new);
         all.put("completion", CompletionCommand::new);
         all.put("version", VersionCommand::new);
@@ -267,29 +266,27 @@ public final class Kvctl implements Callable<Integer> {
     /** picocli's own default follows if this gives null. */
     private static String fromEnvironment(OptionSpec option, Map<String, String> environment) {
         if (!option.inherited() && option.scopeType() != ScopeType.INHERIT) return null;
-        String value = environment.get(variable(option));
+        String value = environment.get(Globals.variable(option));
         return value == null || value.isEmpty() ? null : value;
     }
 
-    /** The name of the environment variable that sets an option's default. */
-    static String variable(OptionSpec option) {
-        String name = option.longestName().replace("--", "").replace('-', '_');
-        return "KVCTL_" + name.toUpperCase(Locale.ROOT);
-    }
-
-    Globals globals() {
+    @Override
+    public Globals globals() {
         return globals;
     }
 
-    Streams streams() {
+    @Override
+    public Streams streams() {
         return streams;
     }
 
-    Clients clients() {
+    @Override
+    public Clients clients() {
         return clients;
     }
 
-    Interruption interruption() {
+    @Override
+    public Interruption interruption() {
         return interruption;
     }
 

@@ -31,7 +31,7 @@ final class LeaseGrantCommand extends InKeyspace {
     private long id;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         LeaseResult lease = inGroup(client).leases().grant(id, ttl);
         streams.line(wantsJson() ? LeaseAnswers.json(lease) : Long.toString(lease.lease()));
         return ExitCode.DONE;

@@ -38,7 +38,7 @@ final class LeaseKeepAliveCommand extends InKeyspace {
     private boolean once;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         var ended = new CountDownLatch(1);
         interruption().endBy(ended::countDown);
         long lastsUntil = System.nanoTime();

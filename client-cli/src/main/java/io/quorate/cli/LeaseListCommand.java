@@ -13,7 +13,7 @@ import java.io.IOException;
 final class LeaseListCommand extends InKeyspace {
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         for (long lease : inGroup(client).leases().list().leases()) {
             streams.line(
                     wantsJson()

@@ -18,7 +18,7 @@ final class LeaseRevokeCommand extends InKeyspace {
     private long id;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         DeleteResult revoked = inGroup(client).leases().revoke(id);
         if (wantsJson()) {
             var json = new Json().object().field("lease", id).field("deleted", revoked.count());

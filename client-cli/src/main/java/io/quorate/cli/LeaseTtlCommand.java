@@ -18,7 +18,7 @@ final class LeaseTtlCommand extends InKeyspace {
     private long id;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         LeaseResult lease = inGroup(client).leases().timeToLive(id);
         streams.line(wantsJson() ? LeaseAnswers.json(lease) : LeaseAnswers.words(lease));
         return ExitCode.DONE;

@@ -83,7 +83,7 @@ final class LockCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (command.isEmpty()) refuse("without COMMAND", "--grace");
         interruption().endBy(Thread.currentThread()::interrupt);
         var locks = client.locks().withTtl(ttl);

@@ -48,7 +48,7 @@ final class MemberCanStopCommand extends Subcommand {
     private List<String> excepted = List.of();
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         CheckResult result = check(client);
         while (waits && !isSafe(result) && System.nanoTime() + AGAIN_NANOS - deadline < 0) {
@@ -67,7 +67,7 @@ final class MemberCanStopCommand extends Subcommand {
     }
 
     private CheckResult check(KvClient client) {
-        return MemberChange.result(client.cluster().checks().stop(names));
+        return Futures.await(client.cluster().checks().stop(names));
     }
 
     private boolean isSafe(CheckResult result) {

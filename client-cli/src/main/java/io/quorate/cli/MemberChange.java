@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -43,9 +42,9 @@ abstract class MemberChange extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
-        ChangeResult result = result(ask(client));
+        ChangeResult result = Futures.await(ask(client));
         boolean isOver = waits && waitUntilOver(client, deadline);
         if (wantsJson()) {
             streams.line(
@@ -73,15 +72,6 @@ abstract class MemberChange extends Subcommand {
                                     + " on it. See 'kvctl member list'.");
         }
         return ExitCode.UNREACHABLE;
-    }
-
-    static <T> T result(CompletableFuture<T> future) {
-        try {
-            return future.join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof KvException why) throw why;
-            throw failed;
-        }
     }
 
     private boolean waitUntilOver(KvClient client, long deadline) {

@@ -39,7 +39,7 @@ final class MemberListCommand extends Subcommand {
     private boolean showsLiveness;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         ClusterView view = ClusterView.ask(client, globals().endpoints());
         if (wantsJson()) {
             streams.line(json(view));

@@ -93,7 +93,7 @@ abstract class MoveCommand extends Subcommand {
             };
         }
 
-        /** The question for a lease's time goes through the log, so its outcome may be unknown. */
+        /** The request for a lease's time to live goes through the log, so its outcome may be unknown. */
         private static int exitCode(KvException why) {
             return why.outcome() == Outcome.NOT_DONE
                     ? Failures.exitCode(why)

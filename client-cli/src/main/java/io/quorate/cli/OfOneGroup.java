@@ -19,7 +19,7 @@ abstract class OfOneGroup extends Subcommand {
     abstract void run(GroupView group, KvClient there, Streams streams) throws IOException;
 
     @Override
-    final int run(KvClient client, Streams streams) throws IOException {
+    protected final int run(KvClient client, Streams streams) throws IOException {
         int number = name.matches("[0-9]{1,9}") ? Integer.parseInt(name) : client.groups().of(name);
         for (GroupView group : GroupView.require(client, globals().endpoints())) {
             if (group.number() != number) continue;

@@ -107,12 +107,12 @@ final class PutCommand extends WriteCommand {
     @Mixin private SeenOption seen;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return writeQuorum.options();
     }
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         if (ttl.isPresent() && lease != 0) throw usage("give either --lease or --ttl");
         if (ttl.filter(Duration::isZero).isPresent() && isTransaction()) {
             throw usage("--ttl must be 1s to 720h");

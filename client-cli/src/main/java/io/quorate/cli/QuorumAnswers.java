@@ -6,7 +6,7 @@ import io.quorate.client.Ring;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Prints what only quorum keyspaces answer. */
+/** Formats what only quorum keyspaces return: replicas, hinted handoffs and read repairs. */
 final class QuorumAnswers {
 
     private QuorumAnswers() {}

@@ -87,7 +87,7 @@ final class RangeCommand extends KvCommand {
     @Mixin private ReadQuorum readQuorum;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return readQuorum.over(QuorumOptions.DEFAULT);
     }
 
@@ -97,7 +97,7 @@ final class RangeCommand extends KvCommand {
     }
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         if (keysOnly && countOnly) throw usage("give either --keys-only or --count");
         if (countOnly) return count(store.count(query()), streams);
         boolean more = false;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Says in words which member answered a read, and what the answer shows. */
+/** Formats a response header: which member served a read, and at which consistency level. */
 final class Receipt {
 
     private Receipt() {}

@@ -43,12 +43,12 @@ final class ResolveCommand extends KvCommand {
     @Mixin private SeenOption seen;
 
     @Override
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return readQuorum.over(writeQuorum.options());
     }
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         if (seen.context().isPresent()) refuse("with --seen", "--r", "--repair");
         Bytes merged = PutCommand.value(value, streams);
         Header stored =

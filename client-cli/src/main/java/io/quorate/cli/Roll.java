@@ -26,7 +26,7 @@ record Roll(List<Said> said) {
      *
      * @param id of the member that answered or was meant; empty for an endpoint that is down
      * @param address the endpoint that was asked, or the address that the member announces
-     * @param nanos how long the answer took
+     * @param nanos how long the response took
      */
     record Said(
             String id,
@@ -40,7 +40,7 @@ record Roll(List<Said> said) {
             return failure.map(why -> why.facts().replace(address + ": ", "")).orElse("");
         }
 
-        /** A client whose calls to {@link #address} reach this member and no other. */
+        /** A client whose requests to {@link #address} reach this member and no other. */
         KvClient through(KvClient client) {
             return id.isEmpty() ? client : client.atMember(id);
         }
@@ -88,10 +88,10 @@ record Roll(List<Said> said) {
     private static CompletableFuture<Said> ask(KvClient client, String id, String address) {
         long begun = System.nanoTime();
         return client.statusAsync(address)
-                .handle((status, failed) -> said(id, address, status, failed, begun));
+                .handle((status, failed) -> row(id, address, status, failed, begun));
     }
 
-    private static Said said(
+    private static Said row(
             String id, String address, MemberStatus status, Throwable failed, long begun) {
         long nanos = System.nanoTime() - begun;
         if (failed == null)

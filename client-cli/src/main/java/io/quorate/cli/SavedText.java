@@ -3,7 +3,7 @@ package io.quorate.cli;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Text as editors save it. */
+/** Handles the byte order mark of text that editors save. */
 final class SavedText {
 
     private static final byte[] MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};

@@ -65,7 +65,7 @@ final class SessionCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if ((action == Action.merge) != second.isPresent()) {
             throw usage("show takes one session, and merge takes two");
         }

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps a session in a file from one command to the next. */
+/** Saves a session token in a file from one command to the next. */
 final class SessionFile {
 
     /** No token is longer. */

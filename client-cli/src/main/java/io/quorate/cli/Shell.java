@@ -1,7 +1,6 @@
 package io.quorate.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +22,20 @@ final class Shell {
         Interruption interruption();
     }
 
+    /** Parses and runs one command, as the kvctl process does. */
+    interface Runner {
+
+        /** Returns the command's exit code. */
+        int run(String[] args, Streams streams, Interruption interruption, Clients clients);
+    }
+
     /** What happens after a command fails. */
     enum Failing {
         GOES_ON,
         ENDS
     }
 
+    private final Runner runner;
     private final Streams streams;
     private final Clients clients;
     private final Failing failing;
@@ -36,7 +43,13 @@ final class Shell {
     /**
      * @param defaults for the options of each command, by the names of their environment variables
      */
-    Shell(Streams streams, Map<String, String> defaults, Clients clients, Failing failing) {
+    Shell(
+            Runner runner,
+            Streams streams,
+            Map<String, String> defaults,
+            Clients clients,
+            Failing failing) {
+        this.runner = runner;
         this.streams = forCommands(streams, defaults);
         this.clients = clients;
         this.failing = failing;
@@ -46,27 +59,13 @@ final class Shell {
         var environment = new HashMap<>(streams.environment());
         environment.putAll(defaults);
         return new Streams(
-                new NoInput(),
+                new Streams.NoInput(),
                 streams.out(),
                 streams.err(),
                 false,
                 streams.outIsTerminal(),
                 streams.errIsTerminal(),
                 Map.copyOf(environment));
-    }
-
-    /**
-     * The shell reads its commands from standard input. A command that read it too would consume
-     * them.
-     */
-    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
-    static final class NoInput extends InputStream {
-
-        @Override
-        public int read() throws IOException {
-            throw new IOException(
-                    "commands in the shell have none, so write the value on the line");
-        }
     }
 
     /** Runs all lines, and returns the exit code of the last command. */
@@ -97,7 +96,7 @@ final class Shell {
             streams.err().println("kvctl shell: you are in the shell already; 'exit' ends it.");
             return ExitCode.USAGE;
         }
-        int code = Kvctl.run(words.toArray(String[]::new), streams, interruption, clients);
+        int code = runner.run(words.toArray(String[]::new), streams, interruption, clients);
         // An interrupted command leaves this flag behind. The next command must not see it.
         Thread.interrupted();
         return code;

@@ -3,6 +3,7 @@ package io.quorate.cli;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 
 @Command(
         name = "shell",
@@ -41,7 +43,7 @@ import java.util.concurrent.Callable;
         })
 final class ShellCommand implements Callable<Integer>, SharedOption.User {
 
-    @ParentCommand private Kvctl kvctl;
+    @ParentCommand private CommandContext context;
 
     @Option(
             names = "--history",
@@ -57,6 +59,18 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
             description = "End at the first command whose exit code is not 0, with that code.")
     private boolean exitOnFailure;
 
+    private final Shell.Runner runner;
+    private final Function<Streams, CommandLine> commandTree;
+
+    /**
+     * @param runner runs each command of the shell
+     * @param commandTree builds kvctl with all its subcommands, for completion
+     */
+    ShellCommand(Shell.Runner runner, Function<Streams, CommandLine> commandTree) {
+        this.runner = runner;
+        this.commandTree = commandTree;
+    }
+
     @Override
     public Set<SharedOption> uses() {
         return EnumSet.allOf(SharedOption.class);
@@ -64,22 +78,22 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
 
     @Override
     public Integer call() throws IOException {
-        Streams streams = kvctl.streams();
+        Streams streams = context.streams();
         var failing = exitOnFailure ? Shell.Failing.ENDS : Shell.Failing.GOES_ON;
-        Map<String, String> defaults = kvctl.globals().environment();
+        Map<String, String> defaults = context.globals().environment();
         try (var clients = new Clients.Kept()) {
-            var shell = new Shell(streams, defaults, clients, failing);
+            var shell = new Shell(runner, streams, defaults, clients, failing);
             return streams.isTalk() ? typed(shell) : script(shell);
         }
     }
 
     private int script(Shell shell) throws IOException {
-        var script = new ShellScript(kvctl.streams().in(), kvctl.interruption());
+        var script = new ShellScript(context.streams().in(), context.interruption());
         int code = shell.run(script);
-        if (kvctl.interruption().hasHappened()) return interrupted(script.line(), code);
+        if (context.interruption().hasHappened()) return interrupted(script.line(), code);
         if (exitOnFailure && code != ExitCode.DONE) {
             String where = "kvctl shell: line " + script.line() + " ended with exit code " + code;
-            kvctl.streams().err().println(where + "; the lines after it were not run.");
+            context.streams().err().println(where + "; the lines after it were not run.");
         }
         return code;
     }
@@ -93,7 +107,7 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
      */
     private int interrupted(int lines, int code) {
         String skipped = lines == 0 ? "no line" : "no line after line " + lines;
-        kvctl.streams().err().println("kvctl shell: interrupted; " + skipped + " was run.");
+        context.streams().err().println("kvctl shell: interrupted; " + skipped + " was run.");
         if (code != ExitCode.DONE && code != Interruption.EXIT_CODE) return code;
         int ended = code == ExitCode.DONE ? lines : lines - 1;
         return ended == 0 ? Interruption.EXIT_CODE : ExitCode.OUTCOME_UNKNOWN;
@@ -103,7 +117,7 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
         Quiet.logs();
         try (Terminal terminal =
                 TerminalBuilder.builder().name("kvctl").system(true).nativeSignals(true).build()) {
-            var commands = Kvctl.whole(kvctl.streams()).getCommandSpec();
+            var commands = commandTree.apply(context.streams()).getCommandSpec();
             return shell.run(new ShellPrompt(terminal, commands, history, historyFile()));
         }
     }
@@ -111,7 +125,7 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
     /** The history file, which only its owner can read. Empty if there is no place for it. */
     private Optional<Path> historyFile() {
         if (history == ShellPrompt.History.none) return Optional.empty();
-        Map<String, String> environment = kvctl.streams().environment();
+        Map<String, String> environment = context.streams().environment();
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         String home = environment.getOrDefault("HOME", "");
         if (state.isEmpty() && home.isEmpty()) return Optional.empty();
@@ -120,7 +134,7 @@ final class ShellCommand implements Callable<Integer>, SharedOption.User {
             return Optional.of(historyFile(base.resolve("quorate")));
         } catch (IOException readOnly) {
             String why = FileProblem.words(readOnly);
-            kvctl.streams().err().println("kvctl shell: the history is not saved: " + why + ".");
+            context.streams().err().println("kvctl shell: the history is not saved: " + why + ".");
             return Optional.empty();
         }
     }

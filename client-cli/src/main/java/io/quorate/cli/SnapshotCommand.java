@@ -88,7 +88,7 @@ final class SnapshotCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (wantsUpToDate && action == Action.status) throw usage("only 'save' takes --up-to-date");
         return switch (action) {
             case save -> isStream() ? stream(client, streams) : save(client, streams);

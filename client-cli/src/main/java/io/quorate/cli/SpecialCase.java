@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A refusal for which the usual words of its reason would mislead.
+ * The message for an error whose reason's usual message would mislead.
  *
- * @param sign the member's words that tell it from others of that reason
+ * @param sign the text in the member's message that identifies the case
  * @param what what went wrong
  * @param next what to do now
  */

@@ -47,7 +47,7 @@ final class StatusCommand extends Subcommand {
     private boolean checks;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         Optional<Health> health =
                 checks ? Optional.of(Health.of(client, globals().endpoints())) : Optional.empty();
         Roll roll = Roll.call(client, globals().endpoints());

@@ -68,7 +68,7 @@ public record Streams(
      * process would consume the rest of the script.
      */
     Redirect inputOfProcesses() {
-        boolean isScript = in instanceof Shell.NoInput && !isTerminal(0);
+        boolean isScript = in instanceof NoInput && !isTerminal(0);
         return isScript ? Redirect.from(new File("/dev/null")) : Redirect.INHERIT;
     }
 
@@ -123,6 +123,20 @@ public record Streams(
         boolean readerIsGone() {
             return OutputPipe.isReaderGone()
                     || String.valueOf(getMessage()).contains("Broken pipe");
+        }
+    }
+
+    /**
+     * The standard input of a command in the shell. The shell reads its commands from the real one,
+     * and a command that read it too would consume them.
+     */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
+    static final class NoInput extends InputStream {
+
+        @Override
+        public int read() throws IOException {
+            throw new IOException(
+                    "commands in the shell have none, so write the value on the line");
         }
     }
 }

@@ -29,7 +29,7 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
      *
      * @return the exit code
      */
-    abstract int run(KvClient client, Streams streams) throws IOException;
+    protected abstract int run(KvClient client, Streams streams) throws IOException;
 
     @Override
     public Set<SharedOption> uses() {
@@ -37,17 +37,17 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
     }
 
     /** A single call needs a fast start, not a fast transport. */
-    Transport transport() {
+    protected Transport transport() {
         return Transport.NIO;
     }
 
     /** How the command's requests are batched. */
-    Batching batching() {
+    protected Batching batching() {
         return Batching.BY_LOAD;
     }
 
     /** What the command asks of a quorum keyspace. */
-    QuorumOptions quorum() {
+    protected QuorumOptions quorum() {
         return QuorumOptions.DEFAULT;
     }
 
@@ -56,24 +56,24 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
         return client.with(client.options().withQuorum(quorum()));
     }
 
-    private Kvctl kvctl() {
-        return parent instanceof CommandGroup group ? group.kvctl() : (Kvctl) parent;
+    private CommandContext context() {
+        return parent instanceof CommandGroup group ? group.context() : (CommandContext) parent;
     }
 
     @Override
     public final Integer call() throws IOException {
         Quiet.logs();
-        Clients clients = kvctl().clients();
+        Clients clients = context().clients();
         KvClient client = globals().client(spec, uses(), clients, transport(), batching());
-        kvctl().interruption().endBy(() -> clients.end(client));
-        int code = run(withQuorum(client), kvctl().streams());
-        kvctl().streams().flush();
+        context().interruption().endBy(() -> clients.end(client));
+        int code = run(withQuorum(client), context().streams());
+        context().streams().flush();
         clients.over(client);
         return code;
     }
 
     final Globals globals() {
-        return kvctl().globals();
+        return context().globals();
     }
 
     final CommandSpec spec() {
@@ -81,7 +81,7 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
     }
 
     final Interruption interruption() {
-        return kvctl().interruption();
+        return context().interruption();
     }
 
     /** An error in the command line. */
@@ -123,7 +123,7 @@ abstract class Subcommand implements Callable<Integer>, SharedOption.User {
     }
 
     final boolean wasInterrupted() {
-        return kvctl().interruption().hasHappened();
+        return context().interruption().hasHappened();
     }
 
     /** A key of the command line. */

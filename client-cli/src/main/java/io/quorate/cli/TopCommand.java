@@ -57,7 +57,7 @@ final class TopCommand extends Subcommand {
     private long count;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         if (interval.compareTo(INTERVAL_MIN) < 0) throw usage("--interval must be at least 100ms");
         if (count < 0) throw usage("--count must be 0 or more, not " + count);
         var ended = new CountDownLatch(1);

@@ -31,14 +31,14 @@ final class TransferLeaderCommand extends Subcommand {
     private String name;
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         streams.line(transfer(client, name, globals()));
         return ExitCode.DONE;
     }
 
     /** Changes the leader of a client's group, and returns the line to print. */
     static String transfer(KvClient client, String to, Globals globals) {
-        TransferResult result = MemberChange.result(client.cluster().transferLeadership(to));
+        TransferResult result = Futures.await(client.cluster().transferLeadership(to));
         if (!globals.json()) return result.leader() + " leads";
         Json json = new Json().object().field("leader", result.leader());
         return json.header(result.header()).end().toString();

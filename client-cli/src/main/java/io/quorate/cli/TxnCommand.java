@@ -57,7 +57,7 @@ final class TxnCommand extends WriteCommand {
     private Optional<String> text;
 
     @Override
-    int run(Kv store, Streams streams) throws IOException {
+    protected int run(Kv store, Streams streams) throws IOException {
         Txn txn = txn(streams);
         Optional<TxnResult> decided = decide(store, txn, streams);
         if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;

@@ -6,7 +6,7 @@ import io.quorate.client.RangeQuery.Direction;
 import io.quorate.client.RangeQuery.SortBy;
 
 /**
- * A range in a transaction's text: {@code range}, the options of {@code kvctl range}, and then its
+ * Parses a range in a transaction's text: {@code range}, the options of {@code kvctl range}, and then its
  * bounds or {@code --prefix} and a prefix.
  */
 final class TxnRange {

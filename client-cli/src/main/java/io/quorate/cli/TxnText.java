@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The text form of a transaction: {@code if} and its compares, then {@code then} and {@code else}
+ * Parses the text form of a transaction: {@code if} and its compares, then {@code then} and {@code else}
  * with their operations. Statements are separated by new lines or semicolons. {@code kvctl txn
  * --help} shows the syntax.
  */

@@ -17,7 +17,7 @@ final class UsageWords {
         if (wrong instanceof UnmatchedArgumentException unmatched) return unmatched(unmatched);
         String words = plain(wrong.getMessage());
         if (!(wrong.getArgSpec() instanceof OptionSpec option)) return words;
-        String variable = Kvctl.variable(option);
+        String variable = Globals.variable(option);
         boolean isFromVariable =
                 environment.getOrDefault(variable, "").equals(String.valueOf(wrong.getValue()));
         return isFromVariable

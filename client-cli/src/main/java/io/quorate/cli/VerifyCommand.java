@@ -151,12 +151,12 @@ final class VerifyCommand extends InKeyspace {
     @Mixin private SeveralKeyspaces keyspaces;
 
     @Override
-    Transport transport() {
+    protected Transport transport() {
         return Transport.EPOLL;
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         checkRange("--seconds", seconds, SECONDS_MAX);
         checkRange("--clients", clients, CLIENTS_MAX);
         checkRange("--keys", keys, KEYS_MAX);
@@ -227,7 +227,7 @@ final class VerifyCommand extends InKeyspace {
             streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
         }
         // A broken guarantee matters more than a round that could not begin.
-        if (code != ExitCode.VIOLATED) last.forEach(MemberChange::result);
+        if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
         return code;
     }
 

@@ -119,7 +119,7 @@ final class WatchCommand extends Subcommand {
     }
 
     @Override
-    int run(KvClient client, Streams streams) throws IOException {
+    protected int run(KvClient client, Streams streams) throws IOException {
         WatchQuery query = query();
         interruption().endWithReader();
         try {

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * A command that runs under a lock, and all processes that it has started. Each of them has the
+ * The child process that runs under a lock, and all processes that it has started. Each of them has the
  * lock's fence in its environment, so kvctl finds it even if its parent has ended. They stay in the
  * terminal's process group: they can read from the terminal, and Ctrl-C reaches them.
  */

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Does any number of puts or deletes in their order, with as few changes as the limits allow. */
+/** Batches any number of puts or deletes, in their order, into as few transactions as the limits allow. */
 final class Writes {
 
     /** Well below the size of the largest transaction. A larger write is a change of its own. */
@@ -45,7 +45,7 @@ final class Writes {
         return count.get();
     }
 
-    /** Sends what still waits. Returns the receipt of the last change; empty if there was none. */
+    /** Sends what still waits. Returns the header of the last change; empty if there was none. */
     Optional<Header> flush() {
         if (!part.isEmpty()) send(List.copyOf(part.values()));
         part.clear();

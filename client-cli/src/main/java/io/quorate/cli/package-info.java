@@ -1,8 +1,9 @@
 /**
- * The command line, kvctl. Each subcommand has a class, which uses {@link
- * io.quorate.client.KvClient}. This package must not know the server.
+ * The command line, kvctl: the entry point, the list of commands, and usage errors. The commands
+ * are in one package for each noun, over {@code cli.base} and {@code cli.output}. They use {@link
+ * io.quorate.client.KvClient}. None of these packages may know the server.
  *
- * <p>Start reading at {@link io.quorate.cli.Kvctl}. {@link io.quorate.cli.ExitCode} has the exit
- * codes, {@code Failures} the texts of errors.
+ * <p>Start reading at {@link io.quorate.cli.Kvctl}. {@code ExitCode} has the exit codes, and {@code
+ * ErrorMessages} the texts of errors.
  */
 package io.quorate.cli;

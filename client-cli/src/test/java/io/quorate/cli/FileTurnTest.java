@@ -46,7 +46,7 @@ final class FileTurnTest {
         assertFalse(Files.exists(directory.resolve("count.lock")));
     }
 
-    /** Counts on in a file. */
+    /** Increments a counter in a file. */
     public static void main(String[] file) throws IOException {
         Path count = Path.of(file[0]);
         for (int i = 0; i < TIMES; i++) {

@@ -47,7 +47,7 @@ final class KvctlProcessTest {
 
     /**
      * Started as by a terminal. What this test inherited may be otherwise: a shell without job
-     * control has its background jobs ignore SIGINT, and whoever is born ignoring it is deaf to it.
+     * control has its background jobs ignore SIGINT, and a process that starts so never receives it.
      */
     private ProcessBuilder kvctl(String... args) {
         var command = new ArrayList<String>(List.of("env", "--default-signal=INT"));

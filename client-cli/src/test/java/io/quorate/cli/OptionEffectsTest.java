@@ -136,6 +136,9 @@ final class OptionEffectsTest {
         Path file =
                 Stream.of(
                                 "src/test/java/io/quorate/cli",
+                                "src/test/java/io/quorate/cli/backup",
+                                "src/test/java/io/quorate/cli/lock",
+                                "src/test/java/io/quorate/cli/status",
                                 "../deploy/src/test/java/io/quorate/deploy",
                                 "../server/src/test/java/io/quorate/boot")
                         .map(folder -> Path.of(folder, test + ".java"))

@@ -218,7 +218,8 @@ final class ShellTest {
                 };
         var defaults = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
         try (var clients = new Clients.Kept()) {
-            new Shell(Ran.streams(), defaults, clients, Shell.Failing.GOES_ON).run(lines);
+            new Shell(Kvctl::run, Ran.streams(), defaults, clients, Shell.Failing.GOES_ON)
+                    .run(lines);
         }
         assertEquals(2, cluster.keyCount());
     }

@@ -115,7 +115,7 @@ final class UnusedOptionsTest {
         one.close();
     }
 
-    /** What one run came to, as far as it does not hang on ports and times. */
+    /** The result of one run, without what depends on ports and times. */
     private record Done(Ran ran, List<String> notes) {
 
         boolean refuses(String option) {

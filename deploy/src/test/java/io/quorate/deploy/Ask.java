@@ -9,7 +9,7 @@ import java.util.List;
 /** What a call sends: one request, or a stream of them. */
 record Ask(MethodDescriptor<?, ?> method, List<Message> requests) {
 
-    /** What a member is sure to read. It reads a little more. */
+    /** The size that a member certainly accepts. It reads a little more. */
     private static final int FRAME_BYTES_MAX = (1 << 20) + (64 << 10);
 
     /** Whether a request has too many bytes. */

@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A headless Chromium of the system's with one page, spoken to by its DevTools protocol. Used by
+ * A headless Chromium with one page, controlled through the DevTools protocol. Used by
  * one thread.
  */
 final class Chromium implements AutoCloseable {
@@ -111,7 +111,7 @@ final class Chromium implements AutoCloseable {
         await("!window.isLeft");
     }
 
-    /** What an expression of the page comes to, as text. */
+    /** The value of an expression in the page, as text. */
     String evaluate(String expression) {
         String answer = ask(expression);
         Matcher value = VALUE.matcher(answer);
@@ -131,7 +131,7 @@ final class Chromium implements AutoCloseable {
         return value.find() && value.group(1).equals("true");
     }
 
-    /** Waits until an expression of the page is true; while the page comes there is none yet. */
+    /** Waits until an expression of the page is true; it counts as false while the page loads. */
     void await(String expression) {
         String tried = "(() => { try { return " + expression + " } catch { return false } })()";
         long end = System.nanoTime() + DEADLINE.toNanos();
@@ -149,7 +149,7 @@ final class Chromium implements AutoCloseable {
         }
     }
 
-    /** Keeps what is to be seen. */
+    /** Saves a screenshot. */
     void screenshot(Path file) {
         Matcher image = IMAGE.matcher(call("Page.captureScreenshot", "{\"format\":\"png\"}"));
         if (!image.find()) throw new AssertionError("no picture");

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Old revisions given up by real nodes: what is refused, what stays, and what is removed when. */
+/** Compaction on real nodes: what is refused, what stays, and what is removed when. */
 @Timeout(300)
 class CompactionIT {
 
@@ -112,7 +112,7 @@ class CompactionIT {
         assertEquals(11, client.put(KEY, Bytes.utf8("v11")).header().revision());
     }
 
-    /** All pages of a range are of one view, whatever is given up and removed meanwhile. */
+    /** All pages of a range are of one view, whatever is compacted and removed meanwhile. */
     @Test
     void aRangeThatHasBegunGoesOn() {
         start("compaction-range", 1);

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Real processes, and a disk that gives back other bytes than it was given. */
+/** A journal is corrupted on the disk of a real node. */
 class DamagedJournalIT {
 
     private static final Duration MENDED_DEADLINE = Duration.ofSeconds(120);
@@ -43,7 +43,7 @@ class DamagedJournalIT {
             damaged.awaitReady();
             writer.awaitAcknowledged(100);
 
-            // Of three, two are left, and the mended one is one of them.
+            // Of three, two are left, and the repaired one is one of them.
             KvdProcess other = followers.getLast();
             other.kill();
             other.awaitEnd();

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Real processes, and a row in one member's database that is not what was written. */
+/** A row in the store of one real node is corrupt. */
 class DigestIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
 
-    /** Some times what a store gathers in memory, by the flags below: it is in files then. */
+    /** Several times what a store gathers in memory, by the flags below: it is in files then. */
     private static final int WRITTEN_MIB = 32;
 
     private static final Pattern DIGEST = Pattern.compile("\\b[0-9a-f]{32}\\b");
@@ -100,7 +100,7 @@ class DigestIT {
     }
 
     /**
-     * Between two comparisons that both of them tell in there may be one in which one is silent.
+     * A member may miss a comparison between two in which both report.
      */
     private static boolean putIsRefused(LocalCluster cluster) {
         Finished put = put(cluster);
@@ -126,7 +126,7 @@ class DigestIT {
         return cluster.nodes().stream().filter(node -> node != than).findFirst().get();
     }
 
-    /** All three tell, and tell the same: in a table, and in JSON. */
+    /** All three report the same digest, in a table, and in JSON. */
     private static void assertAlike(LocalCluster cluster) {
         KvdProcess any = cluster.awaitLeader();
         for (var format : List.of("text", "json")) {
@@ -135,7 +135,7 @@ class DigestIT {
         any.await(DEADLINE, "has compared", () -> any.metric("quorate_digest_age_seconds") < 60);
     }
 
-    /** How many members tell their digest, which must be the same. One that stalls is silent. */
+    /** How many members report their digest, which must be the same. One that stalls is silent. */
     private static int digests(LocalCluster cluster, String format) {
         Finished digest = cluster.kvctl(0, "digest", "-o", format);
         List<String> told =

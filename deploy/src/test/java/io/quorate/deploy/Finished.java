@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A program of the distribution that ran to its end.
+ * The exit code and output of a program of the distribution.
  *
- * @param exitCode what it told the system
+ * @param exitCode its exit code
  * @param out all of its standard output
  * @param err all of its standard error
  * @param took how long it ran
@@ -28,7 +28,7 @@ public record Finished(int exitCode, byte[] out, String err, Duration took) {
         return Running.start(program, environment, input, arguments).awaitEnd();
     }
 
-    /** Itself; it must have ended with this exit code. */
+    /** Asserts the exit code, and returns this result. */
     public Finished expect(int code) {
         assertEquals(code, exitCode, this::toString);
         return this;

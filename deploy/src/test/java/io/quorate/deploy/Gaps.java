@@ -1,7 +1,7 @@
 package io.quorate.deploy;
 
 /**
- * When writes were acknowledged, by whomever, and the longest time in which none was. Thread-safe.
+ * Counts acknowledged writes, and measures the longest gap between two of them. Thread-safe.
  */
 public final class Gaps {
 
@@ -9,7 +9,7 @@ public final class Gaps {
     private long longestNanos;
     private long writes;
 
-    /** How it was since somebody asked last. */
+    /** The statistics since the last {@link #take}. */
     public record Window(long writes, double longestMillis) {}
 
     /** A write is acknowledged now. */
@@ -20,7 +20,7 @@ public final class Gaps {
     }
 
     /**
-     * What was seen since this was asked last; a gap that lasts on counts as far as it has come.
+     * Returns and resets the statistics. A gap that still lasts counts up to now.
      */
     public synchronized Window take() {
         look();

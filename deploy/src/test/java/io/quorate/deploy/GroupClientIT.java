@@ -74,7 +74,7 @@ class GroupClientIT {
         cluster.awaitLeader().await(DEADLINE, "sees two leaders", this::areLeadersApart);
     }
 
-    /** If one member leads both groups, this asks it to hand the second one over. */
+    /** If one member leads both groups, this asks it to transfer the leadership of the second. */
     private boolean areLeadersApart() {
         if (!leaderOf("orders").equals(leaderOf("default"))) return true;
         admin.inGroup(ORDERS).cluster().transferLeadership("").exceptionally(_ -> null).join();

@@ -57,8 +57,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Clients in another network than the members: what members call themselves leads nowhere there.
- * Each client reaches one member alone, which hands on what only the leader takes.
+ * Request forwarding, for clients that cannot reach the addresses which the members advertise.
+ * Each client reaches one member alone, which forwards what only the leader takes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
@@ -218,7 +218,7 @@ class HandedOnIT {
         }
     }
 
-    /** A call that stays open after its first answer. It begins anew if the leader changes. */
+    /** A call that stays open after its first response. It begins anew if the leader changes. */
     private record KeptOpen(ManagedChannel channel, KeepLeaseRequest keep, CountDownLatch answers)
             implements StreamObserver<LeaseResponse> {
 
@@ -240,7 +240,7 @@ class HandedOnIT {
         public void onCompleted() {}
     }
 
-    /** The test stands in for a follower that stands still with all its clients' answers. */
+    /** The test stands in for a follower that stands still with all its clients' responses. */
     @Test
     void answersThatAFollowerDoesNotReadDoNotEndTheLeader() {
         KvdProcess leader = cluster.awaitLeader();

@@ -17,14 +17,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** What nodes hold of what a writer wrote. */
+/** Asserts that nodes have all acknowledged writes of a writer, and no refused ones. */
 final class Holdings {
 
     private static final Duration CATCH_UP_DEADLINE = Duration.ofSeconds(120);
 
     private Holdings() {}
 
-    /** Waits until a node has applied what the writer was told of, by its own account. */
+    /** Waits until a node has applied a revision, according to the node itself. */
     static void awaitRevision(KvdProcess node, long revision) {
         try (var client = client(node, Consistency.EVENTUAL)) {
             node.await(
@@ -40,8 +40,7 @@ final class Holdings {
     }
 
     /**
-     * Of the keys with a prefix those are there whose writes were acknowledged, as they were
-     * written and once, perhaps those of unknown outcome, and no others.
+     * Checks the keys with a prefix. Each acknowledged key must have its value and be written once. Keys of unknown outcome may exist, and no others.
      */
     static void assertHolds(
             String prefix,

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Runs {@code kvctl} in the test's process, which saves the start of a JVM. It is as patient as
+ * Runs {@code kvctl} in the test's process, which saves the start of a JVM. It has the same timeout as
  * {@link PatientClient}, unless the arguments name a timeout.
  */
 public final class InProcess {

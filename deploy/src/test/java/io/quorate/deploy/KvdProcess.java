@@ -81,12 +81,12 @@ public final class KvdProcess implements AutoCloseable {
         return address(place.peerPort());
     }
 
-    /** Where its pages are: host:port. */
+    /** Its HTTP address: host:port. */
     String httpAddress() {
         return pages.address();
     }
 
-    /** Its pages, which are at the same address after each start. */
+    /** A client of its HTTP endpoints, which are at the same address after each start. */
     public Pages pages() {
         return pages;
     }
@@ -97,7 +97,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /**
-     * The flags of this node in a cluster. Its patience is longer than the default, since a machine
+     * The flags of this node in a cluster. Its election timeout is longer than the default, since a machine
      * that runs many tests may not let a process run for a third of a second.
      */
     List<String> flags(String initialCluster) {
@@ -141,8 +141,7 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /**
-     * Starts the process, with flags that are for this start alone; does not wait for it to be of
-     * use.
+     * Starts the process, with flags that are for this start alone; does not wait until it is ready.
      */
     void start(String initialCluster, String... once) {
         List<String> flags = new ArrayList<>(flags(initialCluster));
@@ -155,7 +154,7 @@ public final class KvdProcess implements AutoCloseable {
         startWith(flags("--join", clientAddresses));
     }
 
-    /** Starts the process with exactly these flags, and the patience of all nodes here. */
+    /** Starts the process with exactly these flags, and the timeouts of all nodes here. */
     void startAs(List<String> flags) {
         List<String> all = new ArrayList<>(flags);
         all.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
@@ -191,13 +190,13 @@ public final class KvdProcess implements AutoCloseable {
         return process.isPresent() && process.get().isAlive();
     }
 
-    /** Waits until it answers linearizable reads. It catches up under the full load. */
+    /** Waits until it serves linearizable reads. It catches up under the full load. */
     public void awaitReady() {
         awaitLive();
         await(START_DEADLINE, "is ready", this::isReady);
     }
 
-    /** Waits until it answers its liveness page, quorum or not. */
+    /** Waits until its liveness probe passes, with or without a quorum. */
     void awaitLive() {
         Lull.during(() -> await(START_DEADLINE, "is live", () -> pages.page("/livez").isPresent()));
     }
@@ -213,12 +212,12 @@ public final class KvdProcess implements AutoCloseable {
         return pages.isReady();
     }
 
-    /** Whether it takes itself for the leader of group 1; false if it does not answer. */
+    /** Whether it takes itself for the leader of group 1; false if it does not respond. */
     boolean leads() {
         return pages.leads();
     }
 
-    /** A metric without labels that are asked for; 0 if it does not answer or has none. */
+    /** The sum of a metric over all labels; 0 if it does not respond or has none. */
     double metric(String name) {
         return pages.metric(name, Pages.PATIENCE);
     }
@@ -304,13 +303,13 @@ public final class KvdProcess implements AutoCloseable {
         return awaitEnd();
     }
 
-    /** All of its data is gone; it does not run. */
+    /** Deletes all its data. It must be down. */
     void wipe() {
         if (isAlive()) throw new IllegalStateException(id + " runs");
         Distribution.deleteTree(dataDir);
     }
 
-    /** It forgets which peers it has met; it does not run. */
+    /** Deletes its file of known peers. It must be down. */
     void forgetPeers() {
         if (isAlive()) throw new IllegalStateException(id + " runs");
         try {
@@ -331,8 +330,8 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /**
-     * Waits for a claim about this node to become true, while its process lives. It pauses longer
-     * after a costly question, such as one for the metrics, so that the node gets on with its work.
+     * Waits for a condition about this node to become true, while its process lives. It pauses longer
+     * after a costly check, such as one for the metrics, so that the node gets on with its work.
      */
     void await(Duration deadline, String claim, BooleanSupplier isTrue) {
         Process running = process.orElseThrow();
@@ -362,7 +361,7 @@ public final class KvdProcess implements AutoCloseable {
         return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
     }
 
-    /** The body of a page, if the answer is 200. */
+    /** The body of a page, if the status is 200. */
     Optional<String> page(String path) {
         return pages.page(path, Pages.PATIENCE);
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** So many bytes that stores flush several times, and short journals do not hold them. */
+/** Writes so many bytes that stores flush several times, and short journals do not hold them. */
 final class LargeValues {
 
     private static final int VALUE_BYTES = 64 << 10;

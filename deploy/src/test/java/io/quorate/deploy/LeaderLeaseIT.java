@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * A leader with {@code --leader-lease on} is paused, and its successor changes a key. When it runs
- * again, a read waits in its socket. A relay holds back all messages of the other members, so only
+ * again, a read waits in its socket. A proxy holds back all messages of the other members, so only
  * its own clock can tell it that its lease is over.
  */
 @Timeout(600)
@@ -43,7 +43,7 @@ class LeaderLeaseIT {
     private final LocalCluster cluster = LocalCluster.of("leader-lease", 3);
     private final List<Member> members = new ArrayList<>();
 
-    /** A node, the way of its peers to it, and a connection that never goes to another node. */
+    /** A node, the proxy through which its peers reach it, and a connection that never goes to another node. */
     private record Member(KvdProcess node, Relay fromPeers, ManagedChannel channel) {
 
         Future<GetResponse> read() {

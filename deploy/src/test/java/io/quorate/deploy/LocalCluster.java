@@ -54,7 +54,7 @@ public final class LocalCluster implements AutoCloseable {
         return new LocalCluster(test, size, moreFlags);
     }
 
-    /** Members n1 to n-size, all of them ready, with flags that are not every test's. */
+    /** Members n1 to n-size, all of them ready, with extra flags. */
     public static LocalCluster started(String test, int size, String... moreFlags) {
         return new LocalCluster(test, size, moreFlags).allStarted();
     }
@@ -68,7 +68,7 @@ public final class LocalCluster implements AutoCloseable {
         return cluster.allStarted();
     }
 
-    /** Members n1 and so on, each at a place of its own, all of them ready. */
+    /** Members n1 and so on, each in its own environment, all of them ready. */
     public static LocalCluster startedAt(String test, List<Place> places, String... moreFlags) {
         return new LocalCluster(test, places, moreFlags).allStarted();
     }
@@ -87,7 +87,7 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Nodes that start from now on get a long election timeout, so a leader keeps its place through
      * a stall of some seconds. Only the first node of {@link #startAll} keeps the short one if
-     * nobody leads: it wins the election soon, and then hands over. It is also the only one that
+     * nobody leads: it wins the election soon, and then transfers the leadership. It is also the only one that
      * soon notices a paused leader.
      */
     void calmDown() {
@@ -207,7 +207,7 @@ public final class LocalCluster implements AutoCloseable {
         while (ended.exitCode() == OUTCOME_UNKNOWN) ended = InProcess.kvctl(endpoints(), arguments);
     }
 
-    /** Waits until a living node leads, and returns it. In a calm cluster that is a calm node. */
+    /** Waits until a living node leads, and returns it. After {@link #calmDown}, that is a node with the long timeout. */
     KvdProcess awaitLeader() {
         List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
         List<KvdProcess> found = new ArrayList<>();
@@ -225,7 +225,7 @@ public final class LocalCluster implements AutoCloseable {
         return false;
     }
 
-    /** Asks for hand-overs until this node leads. One fails if it takes an election timeout. */
+    /** Requests leadership transfers until this node leads. One fails if it takes an election timeout. */
     void makeLeader(KvdProcess node) {
         node.await(
                 ELECTION_DEADLINE,
@@ -242,7 +242,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until a change of the members is over, by the account of whoever leads. */
+    /** Waits until a change of the members is over, according to the leader. */
     void awaitVoters(KvClient client, String... voters) {
         nodes.stream()
                 .filter(KvdProcess::isAlive)

@@ -12,7 +12,7 @@ final class LoopDisk implements AutoCloseable {
 
     private static final String SIZE = "512M";
 
-    /** The file system makes nothing durable out of kindness: not by the clock, nor at a rename. */
+    /** The file system syncs nothing by itself, neither periodically nor at a rename. */
     private static final String OPTIONS = "loop,commit=600,noauto_da_alloc";
 
     private final String xfsIo = Tool.of("xfs_io", "xfsprogs").toString();
@@ -39,7 +39,7 @@ final class LoopDisk implements AutoCloseable {
         return root;
     }
 
-    /** A place on loopback for a node that has its data here. */
+    /** An environment on loopback for a node that has its data here. */
     Place place() {
         return Place.onLoopback().withData(root.resolve("data"));
     }

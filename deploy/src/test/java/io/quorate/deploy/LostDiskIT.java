@@ -23,7 +23,7 @@ class LostDiskIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
 
-    /** Some times what stores gather in memory and journals keep, by the flags below. */
+    /** Several times what stores gather in memory and journals keep, by the flags below. */
     private static final int WRITTEN_MIB = 64;
 
     private static final String REFUSAL =

@@ -30,12 +30,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands before a member and passes all on as it is, but for one answer: the first linearizable get
- * that finds a key changed since another one showed it is answered with what that one showed.
+ * A proxy that injects one stale read, and passes everything else unchanged. The first linearizable get that finds a key changed since an earlier get returns the earlier value.
  */
 final class LyingProxy implements AutoCloseable {
 
-    /** It lies of what {@code kvctl verify} puts and gets, not of its lists. */
+    /** It changes only the registers of {@code kvctl verify}, not its lists. */
     private static final String REGISTERS = "/r/";
 
     private static final String GET = KvGrpc.getGetMethod().getFullMethodName();
@@ -45,7 +44,7 @@ final class LyingProxy implements AutoCloseable {
     private final Map<ByteString, GetResponse> shown = new ConcurrentHashMap<>();
     private final AtomicInteger lies = new AtomicInteger();
 
-    /** Before the member at an address. */
+    /** A proxy for the member at an address. */
     LyingProxy(String address) {
         channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

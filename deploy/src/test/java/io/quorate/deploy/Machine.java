@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Programs of this machine, by which faults are made and processes looked at. */
+/** Runs system commands, to inject faults and inspect processes. */
 public final class Machine {
 
     private Machine() {}
 
-    /** One that ran to its end, with what it said. */
+    /** The exit code and output of a command. */
     private record Ended(int code, String output) {}
 
     private static Ended end(List<String> command) {
@@ -27,7 +27,7 @@ public final class Machine {
         }
     }
 
-    /** Runs one that must not fail, and answers what it said. */
+    /** Runs a command that must succeed, and returns its output. */
     public static String run(List<String> command) {
         Ended ended = end(command);
         if (ended.code() == 0) return ended.output();
@@ -40,7 +40,7 @@ public final class Machine {
         return run(List.of(command));
     }
 
-    /** Runs one, and answers whether it is there and did not fail. */
+    /** Runs a command, and returns whether it exists and succeeded. */
     public static boolean can(List<String> command) {
         try {
             return end(command).code() == 0;

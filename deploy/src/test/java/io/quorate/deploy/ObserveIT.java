@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What a cluster tells of itself, and what is made of it: the page of metrics, the alert rules and
+ * Tests monitoring: the page of metrics, the alert rules and
  * the dashboard, each against real processes. The tests share one cluster, and the last one kills a
  * member.
  */
@@ -38,7 +38,7 @@ class ObserveIT {
     private static final Path OBSERVE = Distribution.project().resolve("deploy/observe");
     private static final Path RULES = OBSERVE.resolve("alerts.yml");
 
-    /** What no slowness of a machine that runs many tests brings about. */
+    /** The alerts that a slow machine cannot cause. */
     private static final String DAMAGE =
             "Quorate(DiskFull|JournalDamaged|StateUnsound|StatesDivided|Store(Errors|Rotten))";
 

@@ -25,7 +25,7 @@ class OverloadIT {
     private static final Duration LEADERLESS_MAX =
             Duration.ofSeconds(Integer.getInteger("quorate.overload.leaderless", 3_600));
 
-    /** Puts of 1 MiB that one member gets at the same moment. It has room for 48. */
+    /** Puts of 1 MiB that one member gets at the same moment. It has memory for 48. */
     private static final int SURGE = Integer.getInteger("quorate.overload.surge", 200);
 
     private static final Duration SURGE_PERIOD =

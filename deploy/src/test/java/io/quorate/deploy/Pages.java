@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/** The pages that a node serves, wherever it runs. Thread-safe. */
+/** Reads the probes and metrics of a node over HTTP. Thread-safe. */
 public final class Pages implements AutoCloseable {
 
-    /** Short, because a question to a paused node takes all of this time. */
+    /** Short, because a request to a paused node takes all of this time. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For a node that has to answer, however busy the machine is. */
+    /** For a node that has to respond, however busy the machine is. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Pattern LEADS =
@@ -44,27 +44,27 @@ public final class Pages implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** The pages at host:port. */
+    /** A client of the node at host:port. */
     public Pages(String address) {
         this.address = address;
     }
 
-    /** Where they are: host:port. */
+    /** The node's HTTP address: host:port. */
     public String address() {
         return address;
     }
 
-    /** Whether the node answers linearizable reads. */
+    /** Whether the node serves linearizable reads. */
     public boolean isReady() {
         return page("/readyz").isPresent();
     }
 
-    /** Whether the node takes itself for the leader of group 1; false if it does not answer. */
+    /** Whether the node takes itself for the leader of group 1; false if it does not respond. */
     public boolean leads() {
         return page("/metrics").filter(metrics -> LEADS.matcher(metrics).find()).isPresent();
     }
 
-    /** A metric without labels that are asked for; 0 if the node does not answer or has none. */
+    /** The sum of a metric over all labels; 0 if the node does not respond or has none. */
     public double metric(String name) {
         return metric(name, TIMEOUT);
     }
@@ -95,7 +95,7 @@ public final class Pages implements AutoCloseable {
         }
     }
 
-    /** The body of a page, if the answer is 200. */
+    /** The body of a page, if the status is 200. */
     public Optional<String> page(String path) {
         return page(path, TIMEOUT);
     }

@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Every node answers what was, exactly: the library, kvctl, and wrong requests. */
+/** Reads of old revisions on every node: through the library, through kvctl, and invalid ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class PastReadsIT {

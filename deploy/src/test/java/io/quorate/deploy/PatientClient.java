@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Clients that outwait elections. Their reads see all that was acknowledged, if not told else. */
+/** Creates clients whose timeout outlasts elections. By default their reads see all acknowledged writes. */
 public final class PatientClient {
 
     /** Far more than elections take, also where a machine has much else to do. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
-    /** What makes {@code kvctl} as patient. */
+    /** The variables that give {@code kvctl} the same timeout. */
     static final Map<String, String> KVCTL_VARIABLES =
             Map.of("KVCTL_TIMEOUT", CALL_TIMEOUT.toSeconds() + "s");
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a node runs, and what it finds there.
+ * The addresses, launcher, environment variables and data directory of a node.
  *
  * @param host the address of all its listeners
  * @param launcher the command that starts a program there, in front of the program's own; empty for
@@ -34,7 +34,7 @@ public record Place(
         environment = Map.copyOf(environment);
     }
 
-    /** Loopback, at ports that nobody has. */
+    /** Loopback, with free ports. */
     public static Place onLoopback() {
         return new Place(
                 LOOPBACK,

@@ -19,7 +19,7 @@ import java.util.UUID;
 
 /**
  * Nodes lose their power while clients write. Unlike after {@code kill -9}, whatever a node wrote
- * and did not force is gone.
+ * and did not fsync is gone.
  */
 @Timeout(600)
 class PowerCutIT {

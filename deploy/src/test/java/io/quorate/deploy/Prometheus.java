@@ -28,7 +28,7 @@ final class Prometheus implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.take();
     private final Process process;
 
-    /** Starts it; does not wait for it to be of use. */
+    /** Starts it; does not wait until it is ready. */
     Prometheus(Path program, Path directory, List<KvdProcess> nodes, Path rules) {
         String targets =
                 nodes.stream()
@@ -65,17 +65,17 @@ final class Prometheus implements AutoCloseable {
         return page("/-/ready").startsWith("Prometheus Server is Ready");
     }
 
-    /** What an expression comes to now, in the words of its API; empty if it does not answer. */
+    /** The API's response to a query; empty if there is none. */
     String query(String expression) {
         return page("/api/v1/query?query=" + URLEncoder.encode(expression, UTF_8));
     }
 
-    /** Whether an expression comes to something now. */
+    /** Whether an expression has a result now. */
     boolean hasAnswer(String expression) {
         return query(expression).contains("\"value\":[");
     }
 
-    /** The alert rules and how they stand, in the words of its API. */
+    /** The alert rules and their states, as its API returns them. */
     String rules() {
         return page("/api/v1/rules?type=alert");
     }

@@ -30,7 +30,7 @@ final class RandomCalls implements AutoCloseable {
 
     private static final int UNDER_WAY_MAX = 128;
 
-    /** Calls that each of many clients has under way, as long as there is room for their bytes. */
+    /** Calls that each of many clients has under way, as long as there is capacity for their bytes. */
     private static final int CALLS_A_CLIENT = 20;
 
     /** What requests that are under way may take of this process, apart from a surge. */
@@ -95,7 +95,7 @@ final class RandomCalls implements AutoCloseable {
     }
 
     /**
-     * Begins so many calls, each as soon as there is room for it. Half of them are large, most are
+     * Begins so many calls, each as soon as there is capacity for it. Half of them are large, most are
      * given up early, and some read no answer.
      */
     void begin(int calls) {
@@ -192,12 +192,12 @@ final class RandomCalls implements AutoCloseable {
         }
     }
 
-    /** What was asked last. */
+    /** The last requests. */
     synchronized String last() {
         return String.join("\n", last);
     }
 
-    /** How many calls were answered well. */
+    /** How many calls succeeded. */
     synchronized long done() {
         return done;
     }

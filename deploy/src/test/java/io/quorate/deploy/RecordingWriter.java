@@ -21,8 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes new keys for as long as it is let, each once, some at a time, and remembers what became of
- * each. It writes at full speed while the test waits for writes and a little beyond, so that the
+ * Writes new keys concurrently until it is stopped, each once, and records each outcome. It writes at full speed while the test waits for writes and a little beyond, so that the
  * next fault meets writes on their way. Otherwise it leaves the machine to the nodes. Thread-safe.
  */
 final class RecordingWriter implements AutoCloseable {
@@ -107,7 +106,7 @@ final class RecordingWriter implements AutoCloseable {
         }
     }
 
-    /** What 99 of 100 writes took at most, of those since this was asked last. */
+    /** The 99th percentile of the write latency since the last call. */
     Duration p99SinceAsked() {
         return Duration.ofNanos(p99(take()));
     }
@@ -124,7 +123,7 @@ final class RecordingWriter implements AutoCloseable {
         return ascending.length == 0 ? 0 : ascending[(int) (ascending.length * 99L / 100)];
     }
 
-    /** Ends the writing, and waits for the last answers. */
+    /** Ends the writing, and waits for the last responses. */
     void stop() {
         stopped = true;
         try {

@@ -52,20 +52,20 @@ public final class Relay implements AutoCloseable {
         threads.execute(this::accept);
     }
 
-    /** A relay to host:port that forgets no connection. */
+    /** A proxy to host:port that forgets no connection. */
     static Relay to(String target) {
         return routing(() -> List.of(target));
     }
 
     /**
-     * A relay that asks for the targets of each new connection, and takes the first that listens.
+     * A proxy that asks for the targets of each new connection, and takes the first that listens.
      * If none does, it ends the connection.
      */
     public static Relay routing(Supplier<List<String>> targets) {
         return new Relay(targets, Long.MAX_VALUE);
     }
 
-    /** A relay to host:port that forgets a connection after so long without a byte. */
+    /** A proxy to host:port that forgets a connection after so long without a byte. */
     public static Relay forgetting(String target, Duration memory) {
         return new Relay(() -> List.of(target), memory.toNanos());
     }
@@ -114,7 +114,7 @@ public final class Relay implements AutoCloseable {
                 threads.execute(connection::serve);
             }
         } catch (IOException closed) {
-            // The relay has ended.
+            // The proxy has ended.
         }
     }
 

@@ -53,7 +53,7 @@ class RollingRestartIT {
         }
     }
 
-    /** After every second round, hints lead nowhere, so the members have to hand writes on. */
+    /** After every second round, hints lead nowhere, so the members have to forward writes. */
     private static String advertised(KvdProcess node, int round) {
         return round % 2 == 0 ? node.clientAddress() : "127.0.0.1:" + FreePorts.take();
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Changes a row in the database of a node that is down, as no checksum of the database can see. */
+/** Corrupts a row in the store of a node that is down, in a way that RocksDB's checksums cannot detect. */
 final class RottenRow {
 
     private RottenRow() {}
@@ -32,7 +32,7 @@ final class RottenRow {
         flip(node.dataDir().resolve("store"), "latest", row -> row.contains(prefix));
     }
 
-    /** Flips the last bit of what the node takes its state to come to. */
+    /** Flips the last bit of the digest that the node has stored. */
     static void flipDigest(KvdProcess node) throws IOException, RocksDBException {
         flip(node.dataDir().resolve("store"), "default", "d"::equals);
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program of the distribution that has been started. A {@code kvctl} is as patient as {@link
+ * A program of the distribution that has been started. A {@code kvctl} has the same timeout as {@link
  * PatientClient}, unless its arguments name a timeout. Used by one thread.
  */
 final class Running {
@@ -42,8 +42,7 @@ final class Running {
     }
 
     /**
-     * Starts a program with these variables added to its environment, and this standard input; as
-     * by a terminal, that is, not deaf to SIGINT as what a shell started in the background.
+     * Starts a program with these variables added to its environment, and this standard input; like a terminal, this lets it receive SIGINT, which a shell's background jobs ignore.
      */
     static Running start(
             String program, Map<String, String> environment, byte[] input, String... arguments) {
@@ -65,7 +64,7 @@ final class Running {
         return process.isAlive();
     }
 
-    /** The lines that it has printed so far, and ended. */
+    /** The complete lines that it has printed so far. */
     List<String> printed() {
         try {
             String text = Files.readString(out);
@@ -75,7 +74,7 @@ final class Running {
         }
     }
 
-    /** Does as Ctrl-C does. */
+    /** Sends SIGINT, as Ctrl-C does. */
     void interrupt() {
         try {
             new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();

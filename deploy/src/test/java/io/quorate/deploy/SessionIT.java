@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Sessions across real processes: a member that is behind one shows it nothing stale. */
+/** Sessions across real processes: a member that lags behind a session serves it no stale data. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 class SessionIT {

@@ -17,7 +17,7 @@ class SlowFollowerIT {
     private static final String INSTALLS = "quorate_snapshot_install_duration_seconds_count";
     private static final Duration INSTALL_DEADLINE = Duration.ofSeconds(120);
 
-    /** Some times what stores gather in memory and journals keep, by the flags below. */
+    /** Several times what stores gather in memory and journals keep, by the flags below. */
     private static final int WRITTEN_MIB = 64;
 
     @Test

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Applications that write new keys and read them back for as long as they are let, through clients
+ * Applications that write new keys and read them back until they are stopped, through clients
  * with default options: some wait for each answer, one has a few calls outstanding, and one so many
  * that its client sends them in batches. None of them tries anything again: what the library does
  * not hide is a failed call. Thread-safe.
@@ -36,7 +36,7 @@ public final class SteadyClients implements AutoCloseable {
     /** Leaves the machine to the nodes: what counts is the gaps, not the throughput. */
     private static final long PACE_MILLIS = 10;
 
-    /** A failure is one too many; so many tell why. */
+    /** Any failure fails the test. This many are kept for its message. */
     private static final int FAILURES_KEPT_MAX = 20;
 
     /** What comes first is slow, as the clients' own code has yet to be loaded. */
@@ -159,7 +159,7 @@ public final class SteadyClients implements AutoCloseable {
         }
     }
 
-    /** Waits until they work as they will. */
+    /** Waits until the clients have warmed up. */
     public void awaitWarmUp() {
         try {
             if (warmUp.await(WARM_UP_SECONDS, TimeUnit.SECONDS)) return;

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Programs of the system that some tests need. Where {@code QUORATE_TOOLS} is {@code required}, as
- * {@code .ci/run} has it, a missing one fails the test; elsewhere the test says so aloud and is
+ * {@code .ci/run} has it, a missing one fails the test; elsewhere the test prints a warning and is
  * skipped.
  */
 public final class Tool {
@@ -19,7 +19,7 @@ public final class Tool {
     /**
      * Where a program is.
      *
-     * @param debian the package of Debian's that has it
+     * @param debian the Debian package that has it
      */
     public static Path of(String program, String debian) {
         Optional<Path> found =

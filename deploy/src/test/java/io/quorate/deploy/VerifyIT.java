@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** {@code kvctl verify} against real nodes: true ones that are killed, and one that lies. */
+/** {@code kvctl verify} against real nodes: correct ones that are killed, and one that serves a stale read. */
 @Timeout(300)
 class VerifyIT {
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 
-/** What only Paxos can do, on real nodes. */
+/** Flexible write quorums, which only Paxos has, on real nodes. */
 @Timeout(300)
 class WriteQuorumIT {
 

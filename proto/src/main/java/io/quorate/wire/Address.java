@@ -83,7 +83,7 @@ public record Address(String host, int port) {
         return port;
     }
 
-    /** Whether the text is an IP address. Looks no name up. */
+    /** Whether the text is an IP address. Does no DNS lookup. */
     private static boolean isLiteral(String host) {
         try {
             return !IpLiteral.parse(host).getHostAddress().isEmpty();

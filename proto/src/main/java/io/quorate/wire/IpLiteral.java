@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
-/** Reads IP addresses in numeric form. Looks no name up. */
+/** Reads IP addresses in numeric form. Does no DNS lookup. */
 public final class IpLiteral {
 
     private static final int BYTES = 4;

@@ -6,7 +6,7 @@ import io.quorate.wire.Address;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the addresses that a node tells others to connect to, as the others see them. */
+/** Checks whether other machines can reach the addresses that this node advertises. */
 final class Advertised {
 
     private Advertised() {}
@@ -48,7 +48,7 @@ final class Advertised {
         return warnings;
     }
 
-    /** Warnings about members that the operator calls moved and the log does not know. */
+    /** Warnings about ids in {@code --moved-to} that are not members. */
     static List<String> strangers(KvdConfig config, Members members) {
         if (members.isEmpty()) return List.of();
         return config.addresses().movedTo().keySet().stream()

@@ -1,7 +1,7 @@
 package io.quorate.boot;
 
 /**
- * A setting's text is no valid value. The message is one line: what is wrong, and what would be
+ * The text of a setting is invalid. The message is one line: what is wrong, and what would be
  * right.
  */
 final class BadValue extends Exception {

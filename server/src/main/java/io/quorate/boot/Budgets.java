@@ -20,8 +20,7 @@ import io.quorate.replica.watch.WatchLimits;
 import io.quorate.replica.watch.WatchShares;
 
 /**
- * What a node may use, however many groups it holds. Whatever a group or a ring can make grow is a
- * share of one of these budgets, and counts in one of the sums here.
+ * The memory, file descriptors and threads that a node may use, however many groups it hosts. Everything that grows with a group or a ring is a share of one of these budgets, and is included in one of the sums here.
  *
  * @param limits those of each replica
  * @param shares each group takes {@link Shares#another}

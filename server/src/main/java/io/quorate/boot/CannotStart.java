@@ -10,7 +10,7 @@ public final class CannotStart extends Exception {
         super(why);
     }
 
-    /** The same, with the cause. */
+    /** Takes the message and its cause. */
     public CannotStart(String why, Throwable cause) {
         super(why, cause);
     }

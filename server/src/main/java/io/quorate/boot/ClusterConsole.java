@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Collects the content of the console from all members that answer, through the public API. Groups,
+ * Collects the content of the console from all members that respond, through the public API. Groups,
  * quorum keyspaces and liveness are this node's view.
  */
 final class ClusterConsole implements Console {
@@ -59,7 +59,7 @@ final class ClusterConsole implements Console {
         this.happenings = happenings;
     }
 
-    /** The answer of one member. */
+    /** The response of one member. */
     private record Asked(Peer peer, Optional<Member> said, String why, long nanos) {}
 
     @Override
@@ -84,7 +84,7 @@ final class ClusterConsole implements Console {
                 .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Another member may have the address that this one had last. Its answer counts as none. */
+    /** Another member may have the address that this one had last. Its response is ignored. */
     private static CompletionStage<Asked> ask(Peer peer, CompletionStage<Member> status) {
         long begun = System.nanoTime();
         return status.handle(

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of settings in UTF-8, with one {@code key: value} or {@code key = value} on each line. A
+ * A config file in UTF-8, with one {@code key: value} or {@code key = value} on each line. A
  * {@code #} at the start of a line or after a blank begins a comment. There are no quotes and no
  * sections.
  *

@@ -27,14 +27,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A node's directory, open and locked: it is this node's, of this cluster, and no other process has
- * it.
+ * A node's open and locked data directory. It belongs to this node and this cluster, and no other process uses it.
  *
  * <pre>
  *   lock       held while the directory is open
  *   identity   whose it is; written last when the directory is made, so that it proves the rest
  *   peers      the incarnations of the peers that this node met
- *   ties       which journal is its own, and how the node stands in its cluster
+ *   ties       which journal is its own, and whether the cluster has accepted the node
  *   journal/   the log
  *   store/     the state machine of group 1
  *   roster     the other groups of this node, once there are any
@@ -116,12 +115,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates a node's directory with initial content. The directory must be empty or missing. If
-     * the filling fails, it is empty again.
+     * Creates a node's directory with initial content. The directory must be empty or missing. If writing the content fails, it is empty again.
      *
      * @param beginning the name of the initial content
      * @throws DataDirectoryRefused if it already holds a node's data, or this node must not use it
-     * @throws IOException if the filling fails
+     * @throws IOException if writing the content fails
      */
     static void makeFilled(
             Path path,
@@ -169,7 +167,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * The name of the saved state from which a directory's cluster was restored; empty if there was
+     * The name of the backup from which a directory's cluster was restored; empty if there was
      * none, or if the directory holds no node's data yet.
      *
      * @throws DataDirectoryRefused if its identity cannot be read
@@ -200,7 +198,7 @@ public final class DataDirectory implements AutoCloseable {
         SealedFile.syncDirectory(parent);
     }
 
-    /** A slip such as {@code --data-dir /home} must not change the files there. */
+    /** A mistake such as {@code --data-dir /home} must not change the files there. */
     private static void refuseForeign(Path path) throws IOException {
         if (Files.exists(path.resolve(Identity.FILE))) return;
         try (var files = Files.list(path)) {
@@ -272,8 +270,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * In Kubernetes, the root of a volume may belong to root and the pod's group (2775). Then this
-     * closes each directory inside it that belongs to this node.
+     * In Kubernetes, the root of a volume may belong to root and the pod's group (2775). Then this restricts each directory inside it that belongs to this node.
      */
     private static void closeParts(Path path) throws IOException {
         try (var parts = Files.newDirectoryStream(path, Files::isDirectory)) {

@@ -25,7 +25,7 @@ record Descriptors(long all) {
     private static final int HTTP_CONNECTIONS_MAX = 256;
     private static final int HTTP_PART = 20;
 
-    /** The least share. With less, a part could not work. */
+    /** The smallest share. With less, a part could not work. */
     private static final int SHARE_MIN = 16;
 
     /** New stores may take this part of all descriptors. */

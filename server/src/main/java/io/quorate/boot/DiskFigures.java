@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Figures on the disk. The journal's thread updates its figures here after each batch, and any
- * thread may read them.
+ * Disk statistics, such as the journal's size and fsync time. The journal's thread updates them after each batch, and any thread may read them.
  */
 final class DiskFigures {
 
@@ -49,7 +48,7 @@ final class DiskFigures {
         firstIndexes.remove(group);
     }
 
-    /** The figures as one group sees them. */
+    /** The statistics as one group sees them. */
     StorageFigures of(GroupId group, KeyValueMachine state) {
         return new StorageFigures() {
             @Override

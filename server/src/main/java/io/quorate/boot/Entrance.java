@@ -19,14 +19,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores whether this node takes part in its cluster, tells the operator, and refuses clients while
- * it does not. On the loop.
+ * Refuses clients while the cluster rejects this node because it has lost its disk. It also stores and logs the status of the data directory. Runs on the loop.
  */
 final class Entrance implements Belonging.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(Entrance.class);
 
-    /** How long to wait before the footing is written again. */
+    /** How long to wait before the status is written again. */
     static final long AGAIN_SECONDS = 5;
 
     private final KvdConfig config;
@@ -51,7 +50,7 @@ final class Entrance implements Belonging.Owner {
         this.current = storage.ties().footing();
     }
 
-    /** Begins with what the disk has. */
+    /** Creates the guard with the status that is on the disk. */
     Belonging belonging() {
         var belonging =
                 new Belonging(
@@ -64,12 +63,12 @@ final class Entrance implements Belonging.Owner {
         return belonging;
     }
 
-    /** Whether the other members refuse this node. Any thread may ask. */
+    /** Whether the other members refuse this node. Any thread may call this. */
     boolean isRefused() {
         return current instanceof Footing.Refused;
     }
 
-    /** Takes the watches of a group, which show its state too. */
+    /** Registers the watches of a group, because they serve its state too. */
     void guard(WatchHub hub) {
         watches.add(hub);
         if (current instanceof Footing.Refused refused) shut(refused.by());
@@ -94,7 +93,7 @@ final class Entrance implements Belonging.Owner {
     }
 
     /**
-     * Writes a footing to the disk, unless it has changed since. If the disk is full, this tries
+     * Writes a status to the disk, unless it has changed since. If the disk is full, this tries
      * again later.
      */
     private void write(Footing footing) {

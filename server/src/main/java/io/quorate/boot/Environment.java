@@ -7,8 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The settings from {@code KVD_*} environment variables. Unknown variables are refused, because a
- * slip in {@code KVD_INITIAL_CLUSTER} would silently make a cluster of one node. Variables that
+ * The settings from {@code KVD_*} environment variables. Unknown variables are refused, because a typo in {@code KVD_INITIAL_CLUSTER} would silently make a cluster of one node. Variables that
  * Kubernetes sets for neighbouring services are ignored. For a service named {@code kvd-0} these
  * are {@code KVD_0_SERVICE_HOST}, {@code KVD_0_SERVICE_PORT}, {@code KVD_0_PORT=tcp://...} and
  * others.
@@ -31,7 +30,7 @@ record Environment(Map<Setting, Given> settings, List<String> problems) {
                     "KVD_\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
                             + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-    /** The name alone could also be a slip, so the value decides. */
+    /** The name alone could also be a typo, so the value decides. */
     private static final Pattern PORT_OF_SERVICE = Pattern.compile("KVD_\\w+_PORT");
 
     private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.*");

@@ -8,11 +8,11 @@ public enum ExitCode {
     CANNOT_START(1, "cannot start: the data directory or an address is not available"),
     /** The settings are wrong; {@code kvd} changed nothing. */
     USAGE(2, "the settings are wrong; kvd changed nothing"),
-    /** A broken invariant or a disk that failed: the process stopped to keep its promises. */
+    /** A broken invariant or a disk that failed: the process stopped to protect its data. */
     HALTED(3, "stopped on a broken invariant or a failed disk; the log says which"),
     /**
      * Memory outside the heap ran out. (If the heap is full, the JVM exits by itself, with 1.) The
-     * data on the disk is sound.
+     * data on the disk is intact.
      */
     OUT_OF_MEMORY(4, "ran out of memory; you can start it again");
 

@@ -45,12 +45,12 @@ record GroupStorage(
         }
     }
 
-    /** That of group 1. */
+    /** The storage of group 1. */
     static GroupStorage first(Storage node) {
         return new GroupStorage(node.shelf(), node.stores(), node.state(), node.recovered());
     }
 
-    /** Opens the data of another group, and founds its state if it has none. */
+    /** Opens the data of another group, and creates its initial state if it has none. */
     static GroupStorage open(
             KvdConfig config,
             Budgets budgets,

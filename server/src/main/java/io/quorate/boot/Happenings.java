@@ -5,7 +5,7 @@ import io.quorate.adapter.http.JsonText;
 import java.util.ArrayDeque;
 import java.util.Locale;
 
-/** The latest events at this node, for people. Safe to share between threads. */
+/** The recent events at this node, as the console lists them. Safe to share between threads. */
 final class Happenings {
 
     /** As many events as a person looks through. */

@@ -8,13 +8,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A resident with everything that it needs on this node. It is opened and closed off the loop. */
+/** The replica of a group or ring, with its store and services on this node. It is opened and closed off the loop. */
 interface Hosted {
 
     /** Takes part in its group and serves clients from now on. On the loop. */
     void moveIn();
 
-    /** Its group has ended. On the loop. */
+    /** Stops serving, because its group has ended. On the loop. */
     void moveOut();
 
     /** Whether it has completed the last change of the cluster's members. On the loop. */
@@ -29,7 +29,7 @@ interface Hosted {
     /** Whether its store takes no writes until this node is started again. */
     boolean isStoppedByQuota();
 
-    /** The figures of its store; empty if that is closed. Any thread may ask. */
+    /** The statistics of its store; empty if that is closed. Any thread may call this. */
     Optional<RocksFigures> storeFigures();
 
     /** Begins no more work on its disk. */

@@ -114,7 +114,7 @@ final class HostedGroup implements Hosted {
                         node.figures().of(id, state));
     }
 
-    /** Any thread may ask. */
+    /** Any thread may call this. */
     ReplicaStatus status() {
         return status.get();
     }
@@ -174,7 +174,7 @@ final class HostedGroup implements Hosted {
     }
 
     /**
-     * Hands the leadership over if this node has it. If that fails, the others hold an election.
+     * Transfers the leadership if this node has it. If that fails, the others hold an election.
      */
     CompletableFuture<Void> handOver() {
         node.loop().post(id, new Arrival.Drain());

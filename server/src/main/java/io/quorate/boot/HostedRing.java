@@ -30,7 +30,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Connects this node's part in one ring to the node. */
+/** Connects the replica of one ring to the node. */
 final class HostedRing implements Hosted {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedRing.class);

@@ -46,8 +46,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The residents of this node. A thread of its own stores each new directory, and then opens and
- * closes residents until they match it. Any thread may call this.
+ * Hosts the replicas of all groups and rings on this node. A thread of its own stores each new directory, and then opens and
+ * closes replicas until they match it. Any thread may call this.
  */
 final class Hosting implements Steward.Host, Holdings {
 
@@ -64,7 +64,7 @@ final class Hosting implements Steward.Host, Holdings {
                     new ThreadPoolExecutor.DiscardPolicy());
     private final Map<GroupId, Hosted> held = new ConcurrentSkipListMap<>();
 
-    /** Those that have moved out, and are not closed yet. */
+    /** The replicas that are unregistered, but not closed yet. */
     private final Queue<Hosted> leaving = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isRetryPlanned = new AtomicBoolean();
@@ -73,19 +73,19 @@ final class Hosting implements Steward.Host, Holdings {
     private final NodeHealth health;
 
     /**
-     * Those that found no descriptors at the start. They may have records in the journal, which
+     * The groups that found no file descriptors at the start. They may have records in the journal, which
      * only a start reads, and must not begin anew without their votes.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
-    /** All that are closed for lack of descriptors. */
+    /** All groups that are closed for lack of descriptors. */
     private final Set<GroupId> withoutFiles = new ConcurrentSkipListSet<>();
 
     private volatile Roster wanted;
     private Roster stored;
 
     /**
-     * @param node asked only once the node has all its parts, some of which need this one
+     * @param node called only after the node has all its parts, some of which need this one
      */
     Hosting(Roster stored, Supplier<Commons> node) {
         this.stored = stored;
@@ -95,7 +95,7 @@ final class Hosting implements Steward.Host, Holdings {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Opens all residents of the stored roster, before the journal's thread and the loop start. */
+    /** Opens all replicas of the stored roster, before the journal's thread and the loop start. */
     void begin(HostedGroup first, GroupStorage.Log log) throws IOException, JournalDamaged {
         hold(GroupId.FIRST, first);
         boolean areDeleted = deleteEnded();
@@ -238,7 +238,7 @@ final class Hosting implements Steward.Host, Holdings {
         budgets.stores().limitOpenFiles(budgets.descriptors().storeFiles(stores));
     }
 
-    /** Gives back what is left of ended groups, also of those that were never opened. */
+    /** Releases the resources of ended groups, also of those that were never opened. */
     private void forgetEnded() {
         for (GroupId group : List.copyOf(unopened)) {
             if (!stored.directory().hasEnded(group)) continue;
@@ -306,7 +306,7 @@ final class Hosting implements Steward.Host, Holdings {
         return held(HostedRing.class).map(HostedRing::served).toList();
     }
 
-    /** Reads all residents whose keyspaces exist. On the loop. */
+    /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
     Census census(SwimStatus liveness) {
         var groups = new ArrayList<GroupReading>();
         var rings = new ArrayList<RingReading>();
@@ -329,7 +329,7 @@ final class Hosting implements Steward.Host, Holdings {
         return health.problems();
     }
 
-    /** The resident of a group or ring, if this node holds it. */
+    /** The replica of a group or ring, if this node holds it. */
     Optional<Hosted> find(GroupId group) {
         return Optional.ofNullable(held.get(group));
     }
@@ -339,7 +339,7 @@ final class Hosting implements Steward.Host, Holdings {
         return wanted.directory().named(keyspace);
     }
 
-    /** The residents of one kind, ascending by group. */
+    /** The replicas of one kind, ascending by group. */
     <T extends Hosted> Stream<T> held(Class<T> kind) {
         return held.values().stream().filter(kind::isInstance).map(kind::cast);
     }
@@ -360,7 +360,7 @@ final class Hosting implements Steward.Host, Holdings {
     }
 
     /**
-     * Follows no more directories, and hands all leaderships over, so that no group has a pause.
+     * Follows no more directories, and transfers all leaderships, so that no group has a pause.
      */
     void handOver(Duration patience) {
         thread.close();
@@ -384,7 +384,7 @@ final class Hosting implements Steward.Host, Holdings {
     /**
      * Closes all stores, when the loop has ended.
      *
-     * @return false if work on one of them takes longer than the patience
+     * @return false if work on one of them takes longer than the timeout
      */
     boolean close(Duration patience) throws IOException {
         leaving.addAll(held.values());

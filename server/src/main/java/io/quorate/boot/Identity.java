@@ -17,13 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose data directory it is. It never changes, but for the format that its file names.
+ * The file {@code identity}, which says to which node and cluster a data directory belongs. Only its format number ever changes.
  *
  * @param clusterId the cluster's
  * @param node the node's name
- * @param incarnation drawn when the directory was made: a node whose disk was wiped has another
+ * @param incarnation chosen at random when the directory was made: a node whose disk was wiped has another
  * @param engine that of group 1, because neither engine can continue the log of the other
- * @param restored the name of the saved state that the cluster began with, if it began with one
+ * @param restored the name of the backup that the cluster began with, if it began with one
  */
 record Identity(
         long clusterId,
@@ -130,7 +130,7 @@ record Identity(
         };
     }
 
-    /** A later format may seal its files otherwise, so this is asked before the seal counts. */
+    /** A later format may use another checksum, so the format is checked first. */
     private static void refuseNewer(Path directory, String text) throws DataDirectoryRefused {
         Matcher format = FORMAT_LINE.matcher(text);
         if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;

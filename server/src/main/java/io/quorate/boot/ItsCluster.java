@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Which cluster a node is in: by its settings, by what was restored, or by asking. */
+/** Finds a node's cluster id: from its settings, from a restored backup, or by asking members. */
 final class ItsCluster {
 
     private ItsCluster() {}
 
     /**
-     * What a node is to be, in its cluster. One that restores a snapshot has done so then.
+     * Returns the configuration with the right cluster id. With {@code --restore-from}, this restores the backup first.
      *
-     * @throws CannotStart if nothing can be restored, nobody answers, or it cannot be told
+     * @throws CannotStart if nothing can be restored, no member responds, or the id cannot be read
      */
     static KvdConfig of(KvdConfig config) throws CannotStart {
         if (config.isJoining()) return joining(config);
@@ -32,7 +32,7 @@ final class ItsCluster {
         }
     }
 
-    /** A node that joins asks which cluster it is, once: then its directory says it. */
+    /** A joining node asks for the cluster id only once. Later it reads it from its directory. */
     private static KvdConfig joining(KvdConfig config) throws CannotStart {
         try {
             OptionalLong known = DataDirectory.clusterId(config.node().dataDir());

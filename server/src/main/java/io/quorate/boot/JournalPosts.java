@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Brings what the journal's thread says to the loop, and its figures to the metrics. */
+/** Passes the results of the journal's thread to the loop, and its statistics to the metrics. */
 final class JournalPosts implements JournalListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalPosts.class);
@@ -26,11 +26,11 @@ final class JournalPosts implements JournalListener {
     private final NodeMetrics metrics;
     private final Consumer<Throwable> fatal;
 
-    /** Those of one force reach the loop together, so that one pass takes them all. */
+    /** The results of one fsync reach the loop together, so that one pass takes them all. */
     private SortedMap<GroupId, Arrival> answers = new TreeMap<>();
 
     /**
-     * @param fatal told that the journal failed; it must end the process
+     * @param fatal called if the journal fails; it must end the process
      */
     JournalPosts(
             NodeLoop loop, DiskFigures figures, NodeMetrics metrics, Consumer<Throwable> fatal) {

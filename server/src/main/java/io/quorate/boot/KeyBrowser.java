@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Shows keys and keyspaces to people. Any thread may use it. */
+/** Reads keys and keyspaces for the console. Any thread may use it. */
 final class KeyBrowser {
 
     /** How many versions of a key's history are shown. */
@@ -41,7 +41,7 @@ final class KeyBrowser {
         this.keys = keys;
     }
 
-    /** The answer in JSON. */
+    /** Returns the response as JSON. */
     CompletionStage<String> look(Question question) {
         if (!looks.tryAcquire()) {
             return CompletableFuture.failedStage(

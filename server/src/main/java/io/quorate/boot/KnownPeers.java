@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 public final class KnownPeers {
 
-    /** The most peers that are remembered. A cluster has far fewer in all its life. */
+    /** The most peers that are remembered. A cluster has far fewer in its lifetime. */
     public static final int PEERS_MAX = 1_024;
 
     private static final String FILE = "peers";

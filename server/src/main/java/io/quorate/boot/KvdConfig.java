@@ -87,7 +87,7 @@ public record KvdConfig(
      *
      * @param engine the consensus engine
      * @param electionTimeout the least time without a leader after which a follower campaigns
-     * @param leaderLease whether leaders answer reads under a lease
+     * @param leaderLease whether leaders serve reads under a lease
      * @param heartbeat how often an idle leader sends a heartbeat
      */
     public record Consensus(
@@ -97,13 +97,13 @@ public record KvdConfig(
             Duration heartbeat) {
 
         /**
-         * The least election timeout of the other groups than 1. With less, a busy node cannot hold
+         * The minimum election timeout of all groups but group 1. With less, a busy node cannot hold
          * the elections of a hundred groups in time, and each one that fails makes more work.
          */
         private static final Duration AMONG_MANY_MIN = Duration.ofSeconds(1);
 
         /**
-         * The times of a group. They are whole multiples, so that heartbeats still leave together.
+         * The timeouts of a group. They are whole multiples, so that heartbeats still leave together.
          */
         Consensus of(GroupId group) {
             if (group.isFirst()) return this;
@@ -123,7 +123,7 @@ public record KvdConfig(
      * @param journalTailBytes how much of the journal is kept for lagging members
      * @param historyKeep how much history is kept
      * @param snapshotBytesPerSecond how fast snapshots are sent
-     * @param scrubBytesPerSecond how fast the store is read to find damaged rows
+     * @param scrubBytesPerSecond how fast the store is read to find corrupt rows
      * @param storeCacheBytes how much of the store's files is kept in memory
      * @param storeMemtableBytes how much new data the store collects in memory before it writes
      *     files
@@ -145,7 +145,7 @@ public record KvdConfig(
      */
     public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
 
-    /** Whether a leader may answer reads without asking the other members. */
+    /** Whether a leader may serve reads without asking the other members. */
     public enum LeaderLease {
         OFF,
         ON

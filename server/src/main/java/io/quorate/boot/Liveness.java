@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Whether the process should be left running. It should if the loop answers a read, with any
+ * The liveness probe, {@code /livez}. The process counts as alive if the loop responds to a read, with any
  * result. A node that is overloaded, is stopping or has its state replaced refuses reads, and
  * recovers by itself. A restart would only undo its progress.
  */

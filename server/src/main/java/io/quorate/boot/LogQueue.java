@@ -53,7 +53,7 @@ final class LogQueue {
         notifyAll();
     }
 
-    /** The number of lines that found no room. */
+    /** The number of lines that were dropped. */
     synchronized long dropped() {
         return dropped;
     }

@@ -38,7 +38,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final LogAppender STANDARD_ERROR = new LogAppender(System.err);
 
     /**
-     * These loggers report at length every call whose client left before the answer, every request
+     * These loggers report at length every call whose client left before the response, every request
      * that is too long, and every try to reach a peer whose name has no address. The references
      * keep their levels from being lost.
      */

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Connects the failure detector to the links, the residents and the log. Owned by the loop. */
+/** Connects the SWIM failure detector to the peer links, the replicas and the log. Owned by the loop. */
 final class Lookout implements Detector.Host, ProbeLinks.Prober {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Passes figures from the adapters to the metrics, because these do not know each other. */
+/** Passes statistics from the adapters to the metrics, because these do not know each other. */
 final class Measuring {
 
     private Measuring() {}

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Connects the handshake to the data directory's memory of peers. */
+/** Connects the handshake to the known peers in the data directory. */
 final class MetPeers implements Recognition.Memory {
 
     private final KnownPeers known;

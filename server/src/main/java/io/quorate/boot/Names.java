@@ -2,7 +2,7 @@ package io.quorate.boot;
 
 import java.security.Security;
 
-/** Limits how long this process remembers the address of a name, or that it has none. */
+/** Limits how long this process caches DNS lookups, both successful and failed ones. */
 final class Names {
 
     /** The JVM reads this as a security property, and gRPC as a system property. */

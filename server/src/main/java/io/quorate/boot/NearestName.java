@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the known name that an unknown one probably means. */
+/** Suggests the known name that a misspelled one probably means. */
 final class NearestName {
 
     private NearestName() {}

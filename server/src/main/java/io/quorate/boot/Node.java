@@ -58,7 +58,7 @@ public final class Node implements AutoCloseable {
     /** How long a stopping node waits for each of its parts. */
     private static final long STOP_SECONDS_MAX = 5;
 
-    /** How long clients of a stopping node may take to get their answers. */
+    /** How long clients of a stopping node may take to get their responses. */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     /** How many election timeouts a stopping leader waits until another member leads. */
@@ -208,7 +208,7 @@ public final class Node implements AutoCloseable {
         return commons;
     }
 
-    /** That of group 1. */
+    /** The status of group 1. */
     private ReplicaStatus status() {
         return first.status();
     }
@@ -320,7 +320,7 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Hands over the leadership, answers waiting requests, stops all parts, and leaves the disk in
+     * Shuts down gracefully: transfers the leadership, responds to waiting requests, stops all parts, and leaves the disk in
      * order.
      */
     @Override
@@ -337,7 +337,7 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * @param answerMax how long clients may take to get their answers
+     * @param answerMax how long clients may take to get their responses
      */
     void close(Duration patience, Duration answerMax) {
         LOG.info("stopping");
@@ -346,7 +346,7 @@ public final class Node implements AutoCloseable {
         loop.stop(answerMax);
         servers.stopNow(answerMax.toMillis());
         eventLoop.execute(peers::close);
-        // Probes are answered as long as clients are. Metrics need the journal and the stores.
+        // Probes are served as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
         ownClient.close();
         var _ = consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);

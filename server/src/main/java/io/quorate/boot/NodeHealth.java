@@ -26,7 +26,7 @@ final class NodeHealth {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
 
-    /** The least time between two checks of a starting node's progress. */
+    /** The minimum time between two checks of a starting node's progress. */
     private static final long CHECK_NANOS = 100_000_000;
 
     static final String DISK_HANGS = "the disk hangs";
@@ -47,7 +47,7 @@ final class NodeHealth {
         return node.get().loop().residents();
     }
 
-    /** Any thread may ask. */
+    /** Any thread may call this. */
     boolean isDiskStalled() {
         return residents().isDiskStalled();
     }

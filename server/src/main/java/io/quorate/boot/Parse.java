@@ -45,10 +45,10 @@ final class Parse {
     /** The largest segment, in bytes: filling it ahead takes about a second. */
     static final long SEGMENT_BYTES_MAX = 1L << 30;
 
-    /** The least memory of the store's cache and of its memtables, in bytes. */
+    /** The minimum memory of the store's cache and of its memtables, in bytes. */
     static final long STORE_BYTES_MIN = 4L << 20;
 
-    /** The most memory of the store's cache and of its memtables, in bytes. */
+    /** The maximum memory of the store's cache and of its memtables, in bytes. */
     static final long STORE_BYTES_MAX = 64L << 30;
 
     /** The least that a journal keeps for members that lag, in bytes. */

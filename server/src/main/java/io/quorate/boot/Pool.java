@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Threads for work that would block the loop: ranges, reads of the past, and pages of watches. An
- * unexpected failure there, such as a damaged block, ends the process as it would on the loop,
+ * unexpected failure there, such as a corrupt block, ends the process as it would on the loop,
  * because its callers would otherwise wait for ever.
  */
 final class Pool {
@@ -20,7 +20,7 @@ final class Pool {
     /**
      * Starts the threads.
      *
-     * @param isStopping whether the loop, which takes the answers, has ended or is about to
+     * @param isStopping whether the loop, which takes the responses, has ended or is about to
      * @param fatal learns of what a task throws; it must end the process
      */
     static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
@@ -35,7 +35,7 @@ final class Pool {
                         .factory());
     }
 
-    /** Whether a task only failed to hand over its answer, because the loop had ended. */
+    /** Whether a task only failed to deliver its response, because the loop had ended. */
     private static boolean isUnheard(Throwable broken, BooleanSupplier isStopping) {
         return broken instanceof RejectedExecutionException && isStopping.getAsBoolean();
     }

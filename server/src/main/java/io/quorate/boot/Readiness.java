@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Tests whether clients should use this node: it serves a linearizable read in group 1, its disk
+ * The readiness probe, {@code /readyz}. Clients should use this node if it serves a linearizable read in group 1, its disk
  * does not hang, and it has caught up after its start.
  */
 final class Readiness implements Probe {

@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a node, and starts it again in this process if a disk quota has stopped its store and there
- * is room again. RocksDB goes on by itself after a full disk, but after a used-up quota only a new
+ * Runs a node, and starts it again in this process if a disk quota has stopped its store and there is free space again. RocksDB goes on by itself after a full disk, but after a used-up quota only a new
  * opening helps. That loses what the store has in memory, so the node replays its journal, as at
  * any start. Any thread may close it.
  */
@@ -21,11 +20,11 @@ final class Restarting implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Restarting.class);
 
-    /** The time between two looks at the store. */
+    /** The time between two checks of the store. */
     private static final Duration LOOK = Duration.ofSeconds(2);
 
     /**
-     * The least time between two restarts. A large compaction may use up the quota again at once,
+     * The minimum time between two restarts. A large compaction may use up the quota again at once,
      * and the node should then mostly serve reads.
      */
     private static final Duration REST = Duration.ofMinutes(1);

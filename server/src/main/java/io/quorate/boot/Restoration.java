@@ -35,7 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Begins a new cluster with a saved state. Each first member gets the same file and makes the same
+ * Restores a backup into a new cluster, for {@code --restore-from}. Each first member gets the same file and makes the same
  * state from it. Its journal begins right after the state's last entry, as if the node had
  * installed a snapshot. Keys and history stay as they were. The members are those of {@code
  * --initial-cluster}. New revisions and ids are above all that the saved cluster may have used
@@ -73,7 +73,7 @@ final class Restoration {
      * Creates the data directory of a node, which must be empty or missing.
      *
      * @param config in the cluster of {@code --initial-cluster}
-     * @throws CannotStart if the file is damaged or the directory is not empty; nothing has then
+     * @throws CannotStart if the file is corrupt or the directory is not empty; nothing has then
      *     changed
      */
     static void run(KvdConfig config, Path file) throws CannotStart {
@@ -107,7 +107,7 @@ final class Restoration {
     }
 
     /**
-     * The id of a cluster that begins with a saved state.
+     * The id of a cluster that begins with a backup.
      *
      * @param plain the id that the same settings give without one
      * @param beginning the name of the initial content, which is in each member's identity

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A node's own copy of the directory, from which it starts its groups without asking group 1. It is
+ * The file {@code roster}: a node's own copy of the keyspace directory, from which it starts its groups without asking group 1. It is
  * durable before a new group sends a message, and before an ended one is deleted.
  *
  * @param epoch that of group 1, with which groups begin
@@ -51,7 +51,7 @@ record Roster(Directory directory, long epoch) {
     }
 
     /**
-     * @throws DataDirectoryRefused if the roster is damaged, or older than the groups on the disk
+     * @throws DataDirectoryRefused if the roster is corrupt, or older than the groups on the disk
      */
     static Roster read(Path dataDir) throws IOException {
         Roster roster =

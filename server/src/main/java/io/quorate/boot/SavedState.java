@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A file that {@code kvctl snapshot save} wrote: a head, and one part for each group, which is a
- * manifest and the files that it lists. {@code docs/snapshots.md} has the bytes. It is read once,
+ * Reads a backup file from {@code kvctl snapshot save}. It has a header, and one part for each group, which is a
+ * manifest and the files that it lists. {@code docs/snapshots.md} describes the format. It is read once,
  * from beginning to end.
  */
 final class SavedState implements AutoCloseable {
 
-    /** The file is missing, damaged or no snapshot. The message is one line for the operator. */
+    /** The file is missing, corrupt or no snapshot. The message is one line for the operator. */
     static final class NotSound extends IOException {
 
         private static final long serialVersionUID = 1L;
@@ -70,7 +70,7 @@ final class SavedState implements AutoCloseable {
     /**
      * Opens a file, and checks everything before the state's own files.
      *
-     * @throws NotSound if it is damaged or no snapshot
+     * @throws NotSound if it is corrupt or no snapshot
      */
     static SavedState open(Path file) throws IOException {
         try {
@@ -140,7 +140,7 @@ final class SavedState implements AutoCloseable {
         }
     }
 
-    /** Tells this backup from every other with another content. */
+    /** A name that differs for backups with different content. */
     Bytes name() {
         return name;
     }
@@ -150,7 +150,7 @@ final class SavedState implements AutoCloseable {
         return first;
     }
 
-    /** Checks that a part follows for each home of group 1, in their order. */
+    /** Checks that a part follows for each group and ring that group 1 lists, in that order. */
     void requireAll(List<Home> homes) throws NotSound {
         for (Home home : homes) {
             if (otherGroups.contains(home.group().value())) continue;
@@ -176,9 +176,9 @@ final class SavedState implements AutoCloseable {
     }
 
     /**
-     * Makes the current part the live state of a shelf, and checks each byte.
+     * Makes the current part the live state of a group, and checks each byte.
      *
-     * @throws NotSound if something is damaged or missing; the live state is then as before
+     * @throws NotSound if something is corrupt or missing; the live state is then as before
      */
     void putOn(StateShelf shelf, Manifest manifest) throws IOException {
         Bytes name = manifest.id();

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small text file whose last line is a checksum of the others. A write replaces it as a whole, so
+ * A small text file whose last line is a checksum of the others. A write replaces it atomically, so
  * after any failure it has either the old or the new text.
  */
 final class SealedFile {
@@ -56,7 +56,7 @@ final class SealedFile {
         syncDirectory(path.toAbsolutePath().getParent());
     }
 
-    /** Makes changes in a directory durable: created, renamed and deleted files. */
+    /** Calls fsync on a directory, to make its changes durable: created, renamed and deleted files. */
     static void syncDirectory(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -14,7 +14,7 @@ import io.quorate.replica.snapshot.SnapshotEvent;
 
 import java.util.stream.Collectors;
 
-/** Describes events at this node to people, in one sentence each. On the loop. */
+/** Describes each event of a replica in one sentence, for the console. On the loop. */
 final class Sentences implements Observer {
 
     private final GroupId group;

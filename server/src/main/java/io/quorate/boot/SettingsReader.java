@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Makes a {@link KvdConfig} of texts, or reports all their problems at once. */
+/** Validates the texts of the settings and builds a {@link KvdConfig}, or reports all their problems at once. */
 final class SettingsReader {
 
     private static final String LOOPBACK = "127.0.0.1";

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Makes a member of a cluster that has lost its majority the only member. It keeps the whole log of
+ * Recovers from the loss of a quorum by making one member the only member, like etcd's {@code --force-new-cluster}. It keeps the whole log of
  * each group, including entries that only the lost members may have acknowledged, and continues
  * with itself as the only member. The others count as removed, so their ids cannot be used again.
  * No majority decides this. It is for operators who know that the disks of the others are gone for
@@ -46,7 +46,7 @@ final class SoleSurvivor {
     private SoleSurvivor() {}
 
     /**
-     * Does it while the node is down.
+     * Makes the node the only member. It must be down.
      *
      * @return the result, as one line for the operator
      * @throws CannotStart if the node runs or has no usable data; nothing has then changed
@@ -67,7 +67,7 @@ final class SoleSurvivor {
         }
     }
 
-    /** A slip in {@code --data-dir} must not make a data directory. */
+    /** A typo in {@code --data-dir} must not make a data directory. */
     private static void refuseWithoutData(Path dataDir) throws CannotStart {
         try {
             if (DataDirectory.clusterId(dataDir).isEmpty()) throw noDataIn(dataDir);
@@ -114,7 +114,7 @@ final class SoleSurvivor {
     }
 
     /**
-     * What makes a node the only member of its groups.
+     * The journal records that make a node the only member of its groups.
      *
      * @param logs that of group 1 first
      */

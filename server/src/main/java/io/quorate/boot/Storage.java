@@ -24,9 +24,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The opened and checked data of a node.
+ * The opened and checked data directory, journal and first store of a node.
  *
- * @param ties as they are on the disk when the node starts
+ * @param ties as it is on the disk when the node starts
  * @param roster as it is on the disk when the node starts
  * @param recovered what the engine begins with
  */

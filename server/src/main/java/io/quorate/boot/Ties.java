@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Connects the parts of a data directory with each other, and the node with its cluster. It is
+ * The file {@code ties}. It binds a data directory to its journal, and stores whether the cluster has accepted the directory. It is
  * written when the journal begins, before the node sends a message. If a directory has none, an
  * earlier release has used it last, or its first start was interrupted.
  *

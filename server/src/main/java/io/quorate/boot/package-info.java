@@ -1,9 +1,9 @@
 /**
- * Puts a node together: its settings, its data directory, and the connections between adapters. No
- * other package knows two adapters.
+ * Builds a node from its settings and its data directory, and connects the adapters. Only this
+ * package and those below it know more than one adapter.
  *
- * <p>Settings come from flags, environment variables and a file. {@link io.quorate.boot.Setting}
- * lists them, {@link io.quorate.boot.Kvd} reads a command line, and {@link
- * io.quorate.boot.KvdConfig} is the checked result, from which the node is built.
+ * <p>Start at {@code Main}. {@code Node} creates the parts that all groups share, and {@code
+ * GroupHost} opens and closes the replicas of groups and rings. The packages below this one must
+ * not know it.
  */
 package io.quorate.boot;

@@ -1,13 +1,13 @@
 package io.quorate.core;
 
 /**
- * Finds when a machine next has work to do without any input: the earliest of the times that its
+ * Computes a machine's next timer deadline: the earliest of the times that its
  * parts name. Times are nanoseconds on the machine's clock, which may begin anywhere, so only their
  * differences are compared.
  */
 public final class Alarm {
 
-    /** An alarm that nobody sets rings after an hour. So "never" needs no value of its own. */
+    /** An alarm that nobody sets fires after an hour. So "never" needs no value of its own. */
     public static final long SLEEP_NANOS_MAX = 3_600_000_000_000L;
 
     private final long nowNanos;
@@ -50,7 +50,7 @@ public final class Alarm {
         sleepNanos = 0;
     }
 
-    /** When it rings: now or later. */
+    /** When it fires: now or later. */
     public long nanos() {
         return nowNanos + sleepNanos;
     }

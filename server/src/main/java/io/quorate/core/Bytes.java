@@ -69,7 +69,7 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
 
-    /** Appends the bytes to a buffer that has room for them. */
+    /** Appends the bytes to a buffer that has space for them. */
     public void writeTo(ByteBuffer buffer) {
         buffer.put(array, offset, length);
     }

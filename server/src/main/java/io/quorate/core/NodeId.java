@@ -7,7 +7,7 @@ package io.quorate.core;
  */
 public record NodeId(String name) implements Comparable<NodeId> {
 
-    /** The longest name, in characters: it stands in every log line and metric label. */
+    /** The longest name, in characters: it appears in every log line and metric label. */
     public static final int CHARACTERS_MAX = 64;
 
     public NodeId {

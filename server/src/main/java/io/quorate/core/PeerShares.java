@@ -33,7 +33,7 @@ public final class PeerShares {
                 peer, _ -> ofNode.computeIfAbsent(peer, _ -> Share.of(max)).another());
     }
 
-    /** Holds nothing any more, of any peer's budget. */
+    /** Releases what the group holds of every peer's budget. */
     public void giveBack() {
         own.values().forEach(share -> share.hold(0));
     }

@@ -4,12 +4,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * One group's share of something that a node has only so much of. A group that is busy alone may
+ * One group's share of a node-wide budget, such as a memory limit. A group that is busy alone may
  * use all of it. One loop owns all shares of a budget, but any thread may make {@link #another}.
  */
 public final class Share {
 
-    /** Each may hold this part of the budget, even if others have taken all. */
+    /** Each share may hold the budget divided by this, even if the others have taken all of it. */
     private static final int OWN_PART_DIVISOR = 256;
 
     private static final class Budget {
@@ -44,7 +44,7 @@ public final class Share {
         return new Share(budget);
     }
 
-    /** Says how much the group holds now. One that ends must say 0. */
+    /** Sets how much the group holds now. A group that stops must set 0. */
     public void hold(long amount) {
         if (held == 0 && amount > 0) budget.holders.add(this);
         if (held > 0 && amount == 0) budget.holders.remove(this);
@@ -52,14 +52,14 @@ public final class Share {
         held = amount;
     }
 
-    /** The limit for what cannot be taken back: what the others have left. */
+    /** The limit for memory that cannot be evicted: what the other shares have left. */
     public long room() {
         return Math.max(budget.max - (budget.held - held), budget.max / OWN_PART_DIVISOR);
     }
 
     /**
      * How much of what it holds a cache may keep. If all hold too much, the largest ones shrink to
-     * a common level (max-min fairness). So who came first has no advantage.
+     * a common level (max-min fairness). So the group that came first has no advantage.
      */
     public long mayKeep() {
         if (budget.held <= budget.max) return held;

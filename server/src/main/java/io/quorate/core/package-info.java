@@ -1,6 +1,6 @@
 /**
- * Ring 1 makes all decisions, in pure code: no clock, no randomness, no thread, no I/O and no
- * logging. The same inputs always give the same effects. It must not know rings 2 and 3, nor any
+ * The core layer makes all decisions, in pure code: no clock, no randomness, no thread, no I/O and no
+ * logging. The same inputs always give the same effects. It must not know the replica and adapter layers, nor any
  * library.
  *
  * <p>Start reading at {@link io.quorate.core.Machine}, then {@code core.engine} for the contract of

@@ -8,7 +8,7 @@ import io.quorate.replica.digest.Digests;
 
 import java.util.Optional;
 
-/** Decides which client requests this node accepts, and how it refuses the others. */
+/** Admission control: decides which client requests this node accepts, and how it refuses the others on overload, a full disk, corruption or shutdown. */
 final class Admission {
 
     /** The decision on a change of the membership. */
@@ -39,7 +39,7 @@ final class Admission {
         stopping = true;
     }
 
-    /** Why this node must not show its state; empty if it may. */
+    /** Why this node must not serve its state; empty if it may. */
     Optional<Failure> whyNotRead() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
         return digests.isSound() ? Optional.empty() : Optional.of(new Failure.StateUnsound());
@@ -69,7 +69,7 @@ final class Admission {
     }
 
     /**
-     * Decides on a requested change of the membership. Divided states do not prevent one, because
+     * Decides on a requested change of the membership. Diverged states do not prevent one, because
      * only the operator can tell which member has to go.
      */
     Ruling judge(MembershipChange change) {

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Passes committed entries to the state machine, in batches of bounded size. While the store is
+ * Applies committed entries to the state machine, in batches of bounded size. While the store is
  * stalled, the entries wait here in order, and every turn offers them again. They also wait here
- * while {@link Lingering} lets them gather.
+ * while {@link Lingering} lets them accumulate.
  */
 final class Applying {
 
@@ -22,8 +22,8 @@ final class Applying {
     private static final int BATCHES_A_TURN_MAX = 8;
 
     /**
-     * A turn applies no further batch once its batches have looked at this many bytes of rows. A
-     * single entry may look at twice as many.
+     * A turn applies no further batch once its batches have read this many bytes of rows. A
+     * single entry may read twice as many.
      */
     private static final long WORK_A_TURN_MAX = 32 << 20;
 
@@ -58,7 +58,7 @@ final class Applying {
      * Stops applying to this state. The log brings the waiting entries again when the state is
      * replaced.
      *
-     * @return whether this is new
+     * @return false if it had already stopped
      */
     boolean giveUp() {
         boolean isNews = !isGivenUp;
@@ -97,7 +97,7 @@ final class Applying {
     }
 
     /**
-     * Entries still wait after a turn: they gather, it had no time left, or the store is stalled.
+     * Entries still wait after a turn: they are delayed, the turn had no time left, or the store is stalled.
      */
     void arm(Alarm alarm) {
         if (!lingering.arm(alarm)) alarm.after(hasTime() ? STALL_NANOS : 0);

@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Something that arrives at a replica between two turns. */
+/** An input that reaches a replica between two turns: a client request, a peer's message, a tick or the result of disk work. */
 public sealed interface Arrival {
 
-    /** A client's request. An overloaded replica refuses only these arrivals. */
+    /** A client's request. An overloaded replica refuses only these inputs. */
     sealed interface Request extends Arrival {
 
         /** Tells the caller that the request was not done, and why. */
@@ -49,7 +49,7 @@ public sealed interface Arrival {
     /** A request to a quorum keyspace. */
     record RingCall(Call call, RingAnswer answer) implements Request {}
 
-    /** Something changed around a quorum keyspace. Consensus groups ignore it. */
+    /** A cluster update for a quorum keyspace, such as new members. Consensus groups ignore it. */
     record AroundRing(Surroundings news) implements Arrival {}
 
     /** A change of the membership. */
@@ -128,12 +128,11 @@ public sealed interface Arrival {
     record FromPeer(NodeId from, PeerMessage message) implements Arrival {}
 
     /**
-     * A peer introduced itself, before its first message. This node also reports itself when it
+     * A peer connected and introduced itself, before its first message. This node also reports itself when it
      * starts.
      *
      * @param incarnation of its data directory
-     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
-     *     understands
+     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it supports
      */
     record Met(NodeId node, long incarnation, int clusterVersion) implements Arrival {}
 
@@ -141,7 +140,7 @@ public sealed interface Arrival {
     record PeerClosed(NodeId peer) implements Arrival {}
 
     /**
-     * These members seem not to answer, and all others do. That is a guess: nothing may depend on
+     * The failure detector's view: these members seem not to respond, and all others do. That is a guess: nothing may depend on
      * it for safety.
      */
     record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements Arrival {}
@@ -153,24 +152,24 @@ public sealed interface Arrival {
     record Fetched(long ticket, List<Entry> entries) implements Arrival {}
 
     /**
-     * The resident's entries keep old segments of the node's journal. However little it writes
+     * The replica's entries retain old segments of the node's journal. However little it writes
      * itself, it has to flush and release them in time.
      */
     record JournalBacklog(Backlog backlog) implements Arrival {}
 
-    /** Whether the journal has room for new entries. */
+    /** Whether the journal has free space for new entries. */
     record JournalRoom(boolean hasRoom) implements Arrival {}
 
     /**
      * Whether the disk hangs: records have waited for a second, and the journal has made nothing
-     * durable although it has room. They are still written if the disk wakes up.
+     * durable although it has free space. They are still written if the disk wakes up.
      */
     record DiskStall(boolean isStalled) implements Arrival {}
 
     /** The state machine's state is durable through this entry. */
     record Flushed(LogId durableApplied) implements Arrival {}
 
-    /** The shelf of states answered a request. */
+    /** A snapshot operation on disk has finished. */
     record FromShelf(SnapshotAnswer answer) implements Arrival {}
 
     /** A scrub of the store made progress. */
@@ -182,7 +181,7 @@ public sealed interface Arrival {
      */
     record AskDigests(DigestAnswer answer) implements Arrival {}
 
-    /** The store read a page of the history that is to be removed. */
+    /** The store read a page of the history that is to be purged. */
     record HistoryRead(PageRead read) implements Arrival {}
 
     /** Something happened to a watch. */
@@ -194,6 +193,6 @@ public sealed interface Arrival {
      */
     record Drain() implements Arrival {}
 
-    /** The node is stopping. The replica answers all waiting requests and refuses new ones. */
+    /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
     record Stop() implements Arrival {}
 }

@@ -1,10 +1,10 @@
 package io.quorate.replica;
 
-/** The queue through which adapters pass arrivals to a replica. Safe to call from any thread. */
+/** The queue through which adapters pass inputs to a replica. Safe to call from any thread. */
 public interface Arrivals {
 
     /**
-     * Queues an arrival for the next turn. That turn refuses client requests beyond the replica's
+     * Queues an input for the next turn. That turn refuses client requests beyond the replica's
      * limit.
      */
     void post(Arrival arrival);

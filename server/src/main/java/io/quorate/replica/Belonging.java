@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whether a node takes part in its cluster. A node with a new data directory may be new
+ * Keeps a node that lost its disk from taking part in its cluster. A node with a new data directory may be new
  * itself. Or it may have lost an earlier directory, and with it votes and entries that it had
  * promised to keep. The node cannot tell, but the other members can: each remembers the data
- * directory with which it first met the node. So the node stays cut off until every member has
+ * directory with which it first met the node. So the node stays isolated until every member has
  * accepted it. It neither receives nor sends messages, and thus neither votes nor leads. This keeps
  * two nodes that lost their disks from electing each other while a third member, which knows both,
  * is up.
@@ -24,12 +24,12 @@ import java.util.TreeSet;
  */
 public final class Belonging {
 
-    /** Acts on the node's footing, and stores it durably. */
+    /** Acts on the status of the data directory, and stores it durably. */
     public interface Owner {
 
         /**
-         * Sets the node's footing. If the disk is full, it becomes durable later. If the node
-         * restarts before that, it begins with the earlier footing, and asks the members again.
+         * Sets the status of the data directory. If the disk is full, it becomes durable later. If the node
+         * restarts before that, it begins with the earlier status, and asks the members again.
          */
         void stands(Footing footing);
     }
@@ -43,7 +43,7 @@ public final class Belonging {
     private Optional<Long> firstTakenNanos = Optional.empty();
 
     /**
-     * @param footing the footing that was stored last
+     * @param footing the status that was stored last
      * @param members the members that the node knows when it starts; empty if it waits to be added
      * @param patienceNanos how long the node waits for silent members after another member has
      *     accepted it
@@ -58,7 +58,7 @@ public final class Belonging {
         settle();
     }
 
-    /** The node's current footing. */
+    /** The current status of the data directory. */
     public Footing footing() {
         return footing;
     }

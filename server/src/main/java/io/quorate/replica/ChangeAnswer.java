@@ -11,7 +11,7 @@ import java.util.Optional;
 public interface ChangeAnswer {
 
     /**
-     * The change is certain. A hand-over is complete; a membership change is committed, and this
+     * The change is certain. A leadership transfer is complete; a membership change is committed, and this
      * leader or a later one will complete it.
      *
      * @param leader the current leader

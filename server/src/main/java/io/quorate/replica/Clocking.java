@@ -11,12 +11,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides when a leader writes the time into its log: right before commands that depend on it, and
- * when something is due that no other entry brings about.
+ * Decides when a leader proposes an entry with the log time, which drives lease and TTL expiry: right before commands that depend on the time, and when a deadline is due that no other entry would trigger.
  */
 final class Clocking {
 
-    /** Makes a write that no client has asked for. */
+    /** Makes a write that no client has requested. */
     interface Own {
 
         /**
@@ -35,7 +34,7 @@ final class Clocking {
         this.state = state;
     }
 
-    /** Updates what this knows about the replica. */
+    /** Starts, advances or resets the log time, depending on whether this node leads. */
     void look(long nowNanos) {
         boolean hasAll = bearings.leads() && state.applied().term() == bearings.round();
         if (hasAll) time.leads(bearings.round(), nowNanos, state.time());
@@ -60,7 +59,7 @@ final class Clocking {
         return own.of(command(nowNanos), () -> {});
     }
 
-    /** Adapts a write to the newest rules that all members understand. */
+    /** Adapts a write to the newest rules that all members support. */
     Arrival.Write asUnderstood(Arrival.Write write) {
         if (!CommandCodec.hasNewerRules(write.command())) return write;
         Bytes command = CommandCodec.byRulesOf(state.clusterVersion(), write.command());
@@ -82,13 +81,13 @@ final class Clocking {
                 state.clusterVersion() < 2 ? new Command.Clock(now) : new Command.EndDue(now));
     }
 
-    /** Whether something is due, and no entry with the time is under way. */
+    /** Whether something is due, and no entry with the time is in flight. */
     boolean isDue(long nowNanos) {
         return nanosUntilDue(nowNanos) <= 0;
     }
 
     /**
-     * How long until {@link #isDue}; the highest possible value if time alone does not bring that.
+     * How long until {@link #isDue}; the highest possible value if time alone cannot make it true.
      */
     long nanosUntilDue(long nowNanos) {
         OptionalLong now = time.at(nowNanos);

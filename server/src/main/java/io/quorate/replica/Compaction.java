@@ -8,11 +8,11 @@ import io.quorate.replica.journal.Backlog;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when to flush the state machine, and how much of the journal may then be dropped. An
- * entry may go once it is durably applied here, and once no other member will ask for it or it lies
+ * Log compaction: decides when to flush the state machine, and how much of the journal may then be trimmed. An
+ * entry may go once it is durably applied here, and once no other member will request it or it lies
  * behind the tail that is kept for lagging members. For a member that gets a snapshot, the journal
  * keeps everything after the snapshot until the member has caught up, but at most as many bytes as
- * the snapshot has, because another snapshot costs no more than that. If the disk has no room for
+ * the snapshot has, because another snapshot costs no more than that. If the disk has no space for
  * new entries, it keeps nothing extra.
  *
  * <p>All these distances also count what other groups write. So they bound the node's journal, and
@@ -72,7 +72,7 @@ final class Compaction {
             flushUpTo(entry.index());
     }
 
-    /** Gives up the entries that the node's journal has left far behind. */
+    /** Releases the entries that the node's journal has left far behind. */
     void catchUp(Backlog backlog) {
         tail.overtaken(backlog, receivers.snapshotBytes());
         lastOfBacklog = backlog.indexBehind(0);
@@ -99,7 +99,7 @@ final class Compaction {
         release();
     }
 
-    /** The disk has run out of room for the log, or has room again. */
+    /** The disk has run out of space for the log, or has free space again. */
     void room(boolean isThere) {
         hasRoom = isThere;
         if (isThere) return;

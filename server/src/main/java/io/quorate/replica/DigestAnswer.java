@@ -2,7 +2,7 @@ package io.quorate.replica;
 
 import io.quorate.replica.digest.DigestStatus;
 
-/** The callback for a comparison of the members' states. The replica calls it once, on its loop. */
+/** The callback for a comparison of the members' state digests. The replica calls it once, on its loop. */
 public interface DigestAnswer {
 
     /** The members compared their states, or there is nothing to wait for. */

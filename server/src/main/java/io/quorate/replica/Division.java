@@ -18,13 +18,13 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Leaves the end of a division to the operator. Each copy of a state is a vote for it, so no member
+ * Lets the operator resolve a divergence, in which the members' states differ and no majority agrees. Each copy of a state is a vote for it, so no member
  * sends a snapshot until the operator has chosen one, by naming it as the leader. That choice is in
- * the log. Elections and restarts do not change it: other leaders hand the group back.
+ * the log. Elections and restarts do not change it: other leaders transfer the leadership back.
  */
 final class Division implements Timed {
 
-    /** How long a leader waits between two attempts to hand the group back. */
+    /** How long a leader waits between two attempts to transfer the leadership back. */
     private static final long RETURN_NANOS = 3_000_000_000L;
 
     private final NodeId self;
@@ -73,8 +73,8 @@ final class Division implements Timed {
     }
 
     /**
-     * Whether a member must not get this node's state. A divided group cannot raise its version. So
-     * below the one that records a choice, the leader fills the new members that an operator adds.
+     * Whether a member must not get this node's state. A diverged group cannot raise its version. So
+     * below the one that records a choice, the leader sends snapshots to the new members that an operator adds.
      */
     boolean withholdsStateFrom(NodeId member) {
         if (!isOn() || namedAtCommit.equals(OptionalLong.of(bearings.commitIndex()))) return false;
@@ -112,7 +112,7 @@ final class Division implements Timed {
         writes.gather(new Arrival.Write(CommandCodec.encode(keep), answer));
     }
 
-    /** The ticks of a leader's heartbeats are enough for handing back. */
+    /** The ticks of a leader's heartbeats are enough for transferring the leadership back. */
     @Override
     public void tick(long nowNanos) {
         while (!chosen.isEmpty()) {

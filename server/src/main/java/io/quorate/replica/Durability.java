@@ -4,15 +4,14 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
 
 /**
- * The journal as a replica uses it. Each call returns at once and an {@link Arrival} brings the
- * answer later, so a replica never waits for a disk.
+ * The journal (write-ahead log) as a replica uses it. Each call returns at once and an {@link Arrival} brings the result later, so a replica never waits for a disk.
  */
 public interface Durability {
 
-    /** Makes records durable, in the order of the calls; {@link Arrival.Persisted} answers. */
+    /** Appends and fsyncs records, in the order of the calls; {@link Arrival.Persisted} follows. */
     void persist(GroupId group, Effect.Persist persist);
 
-    /** Reads entries back; {@link Arrival.Fetched} answers. */
+    /** Reads entries back; {@link Arrival.Fetched} follows. */
     void fetch(GroupId group, Effect.FetchEntries fetch);
 
     /** The group's entries up to this index may be dropped. */

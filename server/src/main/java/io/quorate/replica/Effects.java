@@ -6,7 +6,7 @@ import io.quorate.core.engine.GroupId;
 
 import java.util.Optional;
 
-/** Passes each effect of an engine to the port or the part of the replica that carries it out. */
+/** Dispatches each effect of an engine to the port or the part of the replica that executes it. */
 record Effects(
         GroupId group,
         Bearings bearings,

@@ -15,7 +15,7 @@ public sealed interface Failure {
     /** This node is not the leader. The leader is given if this node knows it. */
     record NotLeader(Optional<NodeId> leader) implements Failure {}
 
-    /** A bounded queue is full. */
+    /** The node is overloaded: a bounded queue is full. */
     record Overloaded(String queue) implements Failure {}
 
     /** An earlier write, which must take effect first, was not done. */
@@ -44,16 +44,16 @@ public sealed interface Failure {
      */
     record Compacted(long revision, long compacted) implements Failure {}
 
-    /** The journal has no room, and the disk is full. */
+    /** The disk is full, so the journal has no space. */
     record NoSpace() implements Failure {}
 
-    /** A failure because members' states differ, or because a state on disk is damaged. */
+    /** A failure because members' states differ, or because a state on disk is corrupt. */
     sealed interface OfDigest extends Failure {}
 
-    /** This node's state is wrong. The node does not serve it, and is replacing it. */
+    /** This node's state is corrupt. The node does not serve it, and is replacing it. */
     record StateUnsound() implements OfDigest {}
 
-    /** The members' states differ, and no majority shows which one is right. */
+    /** The members' states have diverged, and no majority shows which one is right. */
     record StatesDivided() implements OfDigest {}
 
     /**
@@ -97,13 +97,13 @@ public sealed interface Failure {
     /** Too few of the remaining voters are up. */
     record WouldLoseQuorum() implements OfChange {}
 
-    /** Too many of the remaining voters have states that are known to be bad. */
+    /** Too many of the remaining voters have states that are known to be corrupt. */
     record WouldLoseSoundMajority() implements OfChange {}
 
-    /** The hand-over did not complete in time, so the current leader continues to lead. */
+    /** The leadership transfer did not complete in time, so the current leader continues to lead. */
     record NotHandedOver() implements OfChange {}
 
-    /** The member that was to lead is not fit for it, so the current leader continues to lead. */
+    /** The member that was to lead is unhealthy, so the current leader continues to lead. */
     record UnfitLeader(NodeId member, ReplicaHealth health) implements OfChange {}
 
     /** Translates an engine's refusal into a failure for clients. */

@@ -3,17 +3,11 @@ package io.quorate.replica;
 import java.util.Optional;
 
 /**
- * Decides whether this node should stop leading. It should if its journal has no room, if its store
- * takes no batches or is damaged, or if its entries are not committed although a majority answers,
- * because the others may be unable to write. The other members would never replace such a leader,
- * because it still sends heartbeats. So it has to hand over its leadership by itself. If no member
- * takes over, because those that it reaches lack too much of the log, it resigns, because others
- * may reach a better one. It tries again only after a pause, so that leadership does not go round
- * in circles when no node is better off.
+ * Decides whether an unhealthy leader should step down. It should if its disk is full, if its store is stalled or corrupt, or if its entries are not committed although a majority responds, because the others may be unable to write. The other members would never replace such a leader, because it still sends heartbeats. So it has to transfer its leadership by itself. If no member takes over, because those that it reaches lack too much of the log, it resigns, because others may reach a better one. It tries again only after a pause, so that leadership does not go round in circles when no node is healthier.
  */
 final class Fitness {
 
-    /** How long a journal may have no room. Often there is room again at once. */
+    /** How long a journal may have no space. Often space is freed at once. */
     static final long ROOM_PATIENCE_NANOS = 1_000_000_000L;
 
     /** How long a store may take no batches. Most stalls end within seconds. */
@@ -25,13 +19,13 @@ final class Fitness {
     /** How long a leader waits after it has tried to give up its leadership. */
     static final long AGAIN_NANOS = 5_000_000_000L;
 
-    /** How long a hand-over may take. */
+    /** How long a leadership transfer may take. */
     static final long HAND_OVER_NANOS = 2_000_000_000L;
 
-    /** No hand-over was begun in the current term. Terms begin with 1. */
+    /** No leadership transfer was begun in the current term. Terms begin with 1. */
     private static final long NO_TERM = 0;
 
-    /** What an unfit leader should do. */
+    /** What an unhealthy leader should do. */
     enum Step {
         LEAD_ON,
         HAND_OVER,
@@ -51,7 +45,7 @@ final class Fitness {
     private long triedAtNanos;
     private long handedOverTerm = NO_TERM;
 
-    /** Whether the journal has room for new entries. */
+    /** Whether the journal has space for new entries. */
     boolean hasRoom() {
         return hasRoom;
     }
@@ -87,12 +81,12 @@ final class Fitness {
         return isStalled && nowNanos - stalledSinceNanos >= STORE_PATIENCE_NANOS;
     }
 
-    /** The state must not be shown, so another node has to lead. */
+    /** The state is corrupt, so another node has to lead. */
     void unsound() {
         isUnsound = true;
     }
 
-    /** The state may be shown again. */
+    /** The state may be served again. */
     void sound() {
         isUnsound = false;
     }

@@ -12,19 +12,18 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Reads of sessions that have seen more than this replica has applied. They wait a short time until
+ * Session reads (read-your-writes, monotonic reads) whose sessions have seen more than this replica has applied. They wait a short time until
  * the replica has reached their floors. After that, another member is the better choice.
  *
- * <p>For waiting reads, the replica also asks the leader for its commit index. Everything that an
- * answer can have shown was committed before the read arrived. So if that index is applied and the
- * floor is still not reached, no answer of this cluster in this epoch can have made that floor.
+ * <p>For waiting reads, the replica also asks the leader for its commit index. Everything that a response can have returned was committed before the read arrived. So if that index is applied and the
+ * floor is still not reached, no response of this cluster in this epoch can have produced that floor.
  */
 final class FloorReads {
 
     /** How many reads may wait. Further ones fail at once, because this member is behind. */
     static final int WAITING_MAX = 4_096;
 
-    /** The longest wait, which is shorter than clients wait before they ask another member. */
+    /** The longest wait, which is shorter than clients wait before they try another member. */
     static final long WAIT_NANOS_MAX = 500_000_000;
 
     private record Waiting(long number, long deadlineNanos, Arrival.ReadSession read) {
@@ -63,7 +62,7 @@ final class FloorReads {
         return rounds;
     }
 
-    /** Serves a read if its floor is reached. Otherwise the read waits, if there is room. */
+    /** Serves a read if its floor is reached. Otherwise the read waits, if the limit allows. */
     void take(long nowNanos, Arrival.ReadSession read) {
         Standing here = server.standing();
         if (here.reached().hasReached(read.floor())) {
@@ -79,7 +78,7 @@ final class FloorReads {
         }
     }
 
-    /** Asks for an index on behalf of all reads that began to wait since the last one. */
+    /** Requests a read index on behalf of all reads that began to wait since the last one. */
     Optional<ReadAnswer> round() {
         if (lastAsked == lastNumber) return Optional.empty();
         lastAsked = lastNumber;
@@ -104,7 +103,7 @@ final class FloorReads {
         return waiting.read().floor().compareTo(here) > 0;
     }
 
-    /** Ends the wait of reads whose time is over. */
+    /** Fails the reads that have timed out. */
     void expire(long nowNanos) {
         if (waiting.isEmpty()) return;
         var next = new Alarm(nowNanos);
@@ -131,7 +130,7 @@ final class FloorReads {
         read.answer().failed(behind);
     }
 
-    /** Ends the wait of all reads. */
+    /** Fails all waiting reads. */
     void refuseAll(Failure failure) {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();
@@ -139,7 +138,7 @@ final class FloorReads {
     }
 
     /**
-     * Judges the waiting reads up to a number. Everything that was committed when they arrived is
+     * Fails the waiting reads up to a number, whose floors cannot be valid. Everything that was committed when they arrived is
      * applied.
      */
     private void judge(long lastOfRound) {
@@ -159,7 +158,7 @@ final class FloorReads {
     }
 
     /**
-     * A request for an index. If it fails, the reads go on waiting, because the state may still
+     * A request for a read index. If it fails, the reads go on waiting, because the state may still
      * reach their floors.
      */
     private final class Round implements ReadAnswer {

@@ -5,7 +5,7 @@ public interface Flusher {
 
     /**
      * Begins a flush, unless the store has already made an entry durable by itself. {@link
-     * Arrival.Flushed} answers in both cases. Never called while one is under way.
+     * Arrival.Flushed} follows in both cases. Never called while one is under way.
      */
     void flushUpTo(long index);
 }

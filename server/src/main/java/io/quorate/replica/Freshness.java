@@ -3,7 +3,7 @@ package io.quorate.replica;
 import java.util.OptionalLong;
 
 /**
- * Knows how fresh the state is, by this node's own monotonic clock alone. When a majority confirms
+ * Tracks how stale the state may be, for reads with bounded staleness, by this node's own monotonic clock alone. When a majority confirms
  * an index in a round that began after a moment, the index covers every write that was acknowledged
  * before that moment. So does a state that has applied it.
  */

@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges the members' health within one group, so that only a fit member is made its leader. A
- * member repeats its report while it is in trouble, and one that says nothing counts as fit. So a
+ * Exchanges the members' health within one group, so that only a healthy member is made its leader. A
+ * member repeats its report while it has a problem, and one that reports nothing counts as healthy. So a
  * healthy group sends nothing, and a member of an older release may lead as before.
  */
 final class HealthReports implements Timed {
@@ -29,8 +29,8 @@ final class HealthReports implements Timed {
     private static final long VALID_NANOS = 4 * REPEAT_NANOS;
 
     /**
-     * How long an unfit member leaves an election to the others. It may be the only one with the
-     * whole log, and a group with an unfit leader still serves reads.
+     * How long an unhealthy member leaves an election to the others. It may be the only one with the
+     * whole log, and a group with an unhealthy leader still serves reads.
      */
     private static final long ABSTAIN_NANOS = 2_000_000_000L;
 
@@ -87,17 +87,17 @@ final class HealthReports implements Timed {
         return last == null ? ReplicaHealth.FIT : last.health();
     }
 
-    /** Whether a peer says that the group is divided. A member that lags cannot see it itself. */
+    /** Whether a peer says that the group has diverged. A member that lags cannot see it itself. */
     boolean isDivisionReported() {
         return troubled.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }
 
-    /** Whether another voter may be fit to lead. */
+    /** Whether another voter may be healthy enough to lead. */
     boolean hasFitPeer() {
         return fitPeers().findAny().isPresent();
     }
 
-    /** Whether a member is a voter that is fit, and is not known to be down. */
+    /** Whether a member is a voter that is healthy, and is not known to be down. */
     boolean isFitPeer(NodeId member) {
         return !disconnected.contains(member) && fitPeers().anyMatch(member::equals);
     }

@@ -6,7 +6,7 @@ import io.quorate.replica.journal.Backlog;
 import java.util.ArrayDeque;
 
 /**
- * Knows which index lies a given number of bytes before the last applied one. It counts from the
+ * Tracks the journal's retained tail: which index lies a given number of bytes before the last applied one. It counts from the
  * start of the process, so everything older is farther back.
  */
 final class JournalTail {

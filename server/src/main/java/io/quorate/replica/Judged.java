@@ -8,7 +8,7 @@ import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.digest.DigestMessage;
 import io.quorate.replica.digest.Digests;
 
-/** What a replica does to compare its state with the other members'. */
+/** Carries out the corruption checker's requests in a replica: it sends reports, proposes comparisons, and quarantines the state. */
 record Judged(
         GroupId group,
         ReplicaPorts ports,

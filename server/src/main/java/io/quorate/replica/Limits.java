@@ -16,13 +16,13 @@ import io.quorate.replica.snapshot.SnapshotLimits;
  *     it
  * @param parkedEntriesMax how many committed entries may wait for a stalled store before the
  *     replica refuses new proposals
- * @param flushBytes after applying this many journal bytes, the replica asks for a flush; a restart
+ * @param flushBytes after applying this many journal bytes, the replica requests a flush; a restart
  *     replays about this much at most
  * @param journalTailBytes how much of the journal is kept for lagging members. A member that lags
  *     further gets a snapshot. Nothing is kept if no member lags
  * @param snapshots limits on sending and receiving snapshots
  * @param digests how often states are compared and scrubbed
- * @param history how much history is kept
+ * @param history how much history is retained
  */
 public record Limits(
         int requestsMax,
@@ -88,7 +88,7 @@ public record Limits(
                 history);
     }
 
-    /** The same limits with another amount of history. */
+    /** The same limits with another history retention. */
     public Limits keeping(HistoryKeep keep) {
         return with(history.keeping(keep));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets committed entries gather while nobody needs the state. With many groups each commits few
+ * Delays applying committed entries, to batch them, while nobody needs the state. With many groups each commits few
  * entries at a time, and a batch of few costs the store twice as much for each entry.
  *
  * <p>Entries wait only for a short time after a batch, so those of a quiet group do not wait.
@@ -17,7 +17,7 @@ final class Lingering {
     /** The longest wait. */
     static final long NANOS_MAX = 100_000_000;
 
-    /** So many bytes of entries are a batch that is worth its cost. */
+    /** This many bytes of entries are a batch that is worth its cost. */
     static final int BYTES_MAX = 32 << 10;
 
     /** No entry counts less, so those that wait are far fewer than an alert calls a lag. */

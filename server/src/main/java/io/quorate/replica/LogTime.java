@@ -3,7 +3,7 @@ package io.quorate.replica;
 import java.util.OptionalLong;
 
 /**
- * The time of the log, as a leader continues it: the time that the log had reached when this node
+ * The log time, the clock of lease and TTL expiry, as a leader continues it: the time that the log had reached when this node
  * led with everything applied, plus the monotonic time since then. So no other node's clock is
  * trusted, a change of leader never brings a deadline nearer, and time without a leader does not
  * count.

@@ -28,6 +28,6 @@ public interface Observer {
     /** The replica refused proposals, or their outcome is unknown. */
     void failed(Failure failure, int requests);
 
-    /** Reads that had to wait ended without an answer. */
+    /** Reads that had to wait have failed. */
     default void readsFailed(Failure failure, int reads) {}
 }

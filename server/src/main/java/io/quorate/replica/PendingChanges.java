@@ -33,7 +33,7 @@ final class PendingChanges {
         return new Input.TransferLeadership(lastRequest, transfer.to());
     }
 
-    /** The engine's input for a hand-over that no caller waits for. */
+    /** The engine's input for a leadership transfer that no caller waits for. */
     Input handOver() {
         return new Input.TransferLeadership(++lastRequest, Optional.empty());
     }
@@ -58,12 +58,12 @@ final class PendingChanges {
         return answer == null ? transfers.remove(request) : answer;
     }
 
-    /** Ends the wait of callers whose change may be in the log. */
+    /** Fails the callers whose change may be in the log. */
     void abandonMemberships(Failure failure) {
         fail(memberships, failure);
     }
 
-    /** Ends the wait of all callers. */
+    /** Fails all waiting callers. */
     void abandonAll(Failure failure) {
         fail(memberships, failure);
         fail(transfers, failure);

@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The linearizable reads that wait. First they wait by ticket until the engine has confirmed an
- * index, and then by that index until the state machine has applied it.
+ * The linearizable reads that wait. First they wait by ticket until the engine has confirmed a read index, and then by that index until the state machine has applied it.
  */
 final class PendingReads {
 
@@ -50,14 +49,14 @@ final class PendingReads {
         if (its != null) confirmed.add(new Confirmed(index, its));
     }
 
-    /** Ends the wait of a ticket's reads. Returns how many there were. */
+    /** Fails a ticket's reads. Returns how many there were. */
     int refused(long ticket, Failure failure) {
         Asked its = asked.remove(ticket);
         return its == null ? 0 : fail(its.answers(), failure);
     }
 
     /**
-     * Ends the wait of reads whose confirmed index was not applied in time. Returns how many there
+     * Fails the reads whose confirmed index was not applied in time. Returns how many there
      * were. The engine itself limits how long a confirmation takes.
      */
     int expire(long nowNanos, Failure failure) {
@@ -74,7 +73,7 @@ final class PendingReads {
         for (Confirmed each : confirmed) alarm.at(each.asked().stampNanos() + WAIT_NANOS_MAX);
     }
 
-    /** Ends the wait of all reads. */
+    /** Fails all waiting reads. */
     void refuseAll(Failure failure) {
         List<Asked> all = new ArrayList<>(asked.values());
         asked.clear();
@@ -85,7 +84,7 @@ final class PendingReads {
     /**
      * Passes every read whose index is applied to {@code serve}.
      *
-     * @param fresh receives first when such an index was asked for
+     * @param fresh receives first the time at which such an index was requested
      */
     void serveApplied(long appliedIndex, LongConsumer fresh, Consumer<ReadAnswer> serve) {
         for (int left = confirmed.size(); left > 0; left--) {

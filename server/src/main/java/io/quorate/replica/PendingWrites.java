@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /**
  * The writes that callers wait for. First they wait by request number, and then, once the engine
  * has given them an index, by their position in the log. They continue to wait after their leader
- * has stepped down, because the next leader's entry at that index is an answer, whether it is
+ * has stepped down, because the next leader's entry at that index decides the outcome, whether it is
  * theirs or another.
  */
 final class PendingWrites {
@@ -72,7 +72,7 @@ final class PendingWrites {
         for (Waiting waiting : byIndex.values()) waiting.answer().leadershipEnded();
     }
 
-    /** Ends the wait of writes whose time is over. Returns how many there were. */
+    /** Fails the writes that have timed out. Returns how many there were. */
     int expire(long nowNanos, Failure failure) {
         if (nowNanos < dueNanos) return 0;
         return end(waiting -> waiting.untilNanos() <= nowNanos, failure);
@@ -82,7 +82,7 @@ final class PendingWrites {
         if (dueNanos != Long.MAX_VALUE) alarm.at(dueNanos);
     }
 
-    /** Ends the wait of all writes that are in the log. Returns how many there were. */
+    /** Fails all writes that are in the log. Returns how many there were. */
     int abandon(Failure failure) {
         return end(waiting -> true, failure);
     }

@@ -5,7 +5,7 @@ import io.quorate.core.engine.Effect;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** Messages that wait for this node's disk, in the order of their tickets. */
+/** Messages that may be sent only after an fsync of this node's journal, in the order of their tickets. */
 final class Promises {
 
     private final ArrayDeque<Effect.SendOnceDurable> waiting = new ArrayDeque<>();

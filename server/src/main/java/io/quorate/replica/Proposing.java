@@ -20,14 +20,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings writes into the log. The replica proposes all writes of a turn together at its end, and
- * answers each caller when the entry is applied.
+ * Queues writes and proposes them as a batch. The replica proposes all writes of a turn together at its end, and
+ * responds to each caller when the entry is applied.
  */
 final class Proposing implements Timed {
 
     /**
-     * How many writes share one entry with the time. That entry ends twice as many keys with a time
-     * to live as so many puts make, so keys end faster than they come, however long the turns get.
+     * How many writes share one entry with the time. That entry expires twice as many keys with a TTL as this many puts create, so keys expire faster than they are created, however long the turns get.
      * Each such put of a transaction counts as a write.
      */
     private static final int TIMED_WRITES_MAX = DUE_KEYS_MAX / 4;
@@ -41,7 +40,7 @@ final class Proposing implements Timed {
     private List<Arrival.Write> gathered = new ArrayList<>();
     private long lastRequest;
 
-    /** The number of the replica's own commands that are under way. */
+    /** The number of the replica's own commands that are in flight. */
     private int own;
 
     Proposing(KeyValueMachine state, Share leases, Clocking clocking, Observer observer) {
@@ -101,7 +100,7 @@ final class Proposing implements Timed {
         pending.leadershipEnded(nowNanos);
     }
 
-    /** Ends the wait for writes of an earlier leadership whose time is over. */
+    /** Fails the writes of an earlier leadership that have timed out. */
     @Override
     public void tick(long nowNanos) {
         var unknown = new Failure.OutcomeUnknown("the leader stepped down");
@@ -145,7 +144,7 @@ final class Proposing implements Timed {
 
     /**
      * The writes that may be proposed, in order. If one depends on the time, an entry with the time
-     * comes first. The refusal of one may forbid later ones, so each is judged in its turn.
+     * comes first. The refusal of one may forbid later ones, so each is checked in order.
      */
     private List<Arrival.Write> admitted(
             long nowNanos, List<Arrival.Write> writes, Optional<ReservePolicy> reserve) {
@@ -195,7 +194,7 @@ final class Proposing implements Timed {
         pending.refused(requests, failure);
     }
 
-    /** Ends the wait of all writes that are in the log. */
+    /** Fails all writes that are in the log. */
     void abandon(Failure failure) {
         observer.failed(failure, pending.abandon(failure));
     }

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when a leader raises the {@link ClusterVersion}: as soon as every member, including
- * learners, is connected and has said that it supports a higher one. An absent member may return
+ * For rolling upgrades: decides when a leader raises the {@link ClusterVersion}: as soon as every member, including
+ * learners, is connected and has announced that it supports a higher one. An absent member may return
  * with an older release, so the version stays as it is without it. Only group 1 decides so, because
  * only its version keeps older releases out. The other groups follow it.
  */
@@ -32,15 +32,14 @@ final class Raising {
     }
 
     /**
-     * Notes which members introduce themselves and which connections close, and ignores all other
-     * arrivals.
+     * Notes which members introduce themselves and which connections close, and ignores all other inputs.
      */
     void hear(Arrival arrival) {
         if (arrival instanceof Arrival.Met met) understood.put(met.node(), met.clusterVersion());
         else if (arrival instanceof Arrival.PeerClosed closed) understood.remove(closed.peer());
     }
 
-    /** The command that raises the version, if it is time for one and none is under way. */
+    /** The command that raises the version, if it is time for one and none is in flight. */
     Optional<Bytes> due() {
         if (!isDue()) return Optional.empty();
         isUnderWay = true;

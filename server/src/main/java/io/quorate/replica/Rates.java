@@ -5,8 +5,7 @@ import io.quorate.core.Share;
 import io.quorate.replica.snapshot.ByteRate;
 
 /**
- * How fast a node's replicas together send snapshots and scrub their stores, and how many things
- * they may keep at once.
+ * The rate limits and quotas that a node's replicas share: for sending snapshots, for scrubbing their stores, and for leases.
  *
  * @param scans the scrubs that are under way
  * @param transfers the snapshots on their way to each member
@@ -16,8 +15,7 @@ public record Rates(
         ByteRate snapshots, ByteRate scrubs, Share scans, PeerShares transfers, Share leases) {
 
     /**
-     * If all groups sent at once, each would be so slow that the journal gives up the log behind
-     * its snapshot. With two, one sends while the other takes or checks its files.
+     * If all groups sent at once, each would be so slow that the journal drops the entries after its snapshot. With two, one sends while the other takes or checks its files.
      */
     private static final int TRANSFERS_MAX = 2;
 

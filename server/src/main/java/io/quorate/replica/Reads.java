@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * All reads of a replica. Each is served as soon as its condition holds, and never before. Most
- * conditions hold once an index that the engine has confirmed is applied. A session's read is also
+ * Queues and serves all reads of a replica, at every consistency level. Each is served as soon as its condition holds, and never before. Most
+ * conditions hold once a read index that the engine has confirmed is applied. A session's read is also
  * served as soon as its floor is reached.
  */
 final class Reads implements Timed {
@@ -93,7 +93,7 @@ final class Reads implements Timed {
         else arrived.add(read);
     }
 
-    /** The ticket under which the engine should confirm an index, if this turn's reads need one. */
+    /** The ticket under which the engine should confirm a read index, if this turn's reads need one. */
     OptionalLong ask(long nowNanos) {
         behind.round().ifPresent(arrived::add);
         if (arrived.isEmpty()) return OptionalLong.empty();
@@ -132,7 +132,7 @@ final class Reads implements Timed {
         pending.arm(alarm);
     }
 
-    /** Ends the wait of all reads, including those of this turn. */
+    /** Fails all waiting reads, including those of this turn. */
     void refuseAll(Failure failure) {
         pending.refuseAll(failure);
         behind.refuseAll(failure);

@@ -6,7 +6,7 @@ import io.quorate.core.engine.Members;
 import java.util.Optional;
 
 /**
- * Decides whether a node that introduces itself comes with the data directory by which it is known.
+ * Checks that a connecting node has the incarnation, that is the data directory, by which it is known.
  */
 public final class Recognition {
 
@@ -14,7 +14,7 @@ public final class Recognition {
     public interface Memory {
 
         /**
-         * Meets a peer.
+         * Looks up a peer, and registers it if it is new.
          *
          * @return empty if the incarnation is the peer's known one, or its first, which is
          *     remembered from now on; else the incarnation that is known
@@ -28,8 +28,7 @@ public final class Recognition {
     /**
      * Returns the incarnation by which a node is known, if it differs from the one that it comes
      * with. For a member, the incarnation in the log counts, whether or not its entry is committed,
-     * since a leader had met the member by then. For a node that the log does not name, this node's
-     * own memory counts.
+     * since a leader had met the member by then. For a node that the log does not name, this node's own record counts.
      */
     public static Optional<Long> knownOtherwise(
             Members members, NodeId node, long incarnation, Memory memory) {
@@ -38,7 +37,7 @@ public final class Recognition {
         if (logged.isPresent() && logged.getAsLong() != incarnation) {
             return Optional.of(logged.getAsLong());
         }
-        // The memory learns it in any case, because the entry may still be truncated.
+        // It is registered in any case, because the entry may still be truncated.
         Optional<Long> met = memory.meet(node, incarnation);
         return logged.isPresent() ? Optional.empty() : met;
     }

@@ -144,7 +144,19 @@ public final class Replica implements Resident {
                 state.revision(),
                 requestsInFlight(),
                 removal.status(),
-                Underway.of(reads, ports.watches(), snapshots, digests));
+                inFlightStats());
+    }
+
+    private Underway inFlightStats() {
+        return new Underway(
+                reads.size(),
+                reads.sessionsWaiting(),
+                reads.sessionWaits(),
+                ports.watches().size(),
+                ports.watches().behind(),
+                snapshots.sending(),
+                snapshots.receiving(),
+                digests.scrubBytes());
     }
 
     @Override
@@ -172,7 +184,7 @@ public final class Replica implements Resident {
         return health.own();
     }
 
-    /** Whether the group is divided, as this node or another member has found. On the loop. */
+    /** Whether the group's states have diverged, as this node or another member has found. On the loop. */
     public boolean isDivided() {
         return digests.isDivided() || health.isDivisionReported();
     }
@@ -183,9 +195,9 @@ public final class Replica implements Resident {
     }
 
     /**
-     * Runs one turn. The replica takes all arrivals in order, and gives the turn's proposals and
+     * Runs one turn. The replica handles all inputs in order, and gives the turn's proposals and
      * reads to the engine together. Then it carries out the engine's effects, applies committed
-     * entries and answers their callers.
+     * entries and responds to their callers.
      */
     @Override
     public void turn(long now, Queue<Arrival> arrivals) {
@@ -210,7 +222,7 @@ public final class Replica implements Resident {
         long applied = state.applied().index();
         boolean readsGoFirst = fitness.isStalled() && solitude.hasAllThatWasShown(applied);
         reads.applied(readsGoFirst ? Long.MAX_VALUE : applied);
-        // Such a follower cannot catch up, and any other member can answer.
+        // Such a follower cannot catch up, and any other member can respond.
         if (fitness.isDiskStalled() && !bearings.leads()) {
             reads.refuseAll(new Failure.DiskStalled());
         }
@@ -292,7 +304,7 @@ public final class Replica implements Resident {
         }
     }
 
-    /** Settles the change within this step, because its meaning depends on the current members. */
+    /** Decides on the change within this step, because its meaning depends on the current members. */
     private void change(Arrival.Change change) {
         switch (admission.judge(change.change())) {
             case Admission.Ruling.No(Failure why) -> change.answer().failed(why);
@@ -333,7 +345,7 @@ public final class Replica implements Resident {
         for (Timed part : timed) part.tick(nowNanos);
     }
 
-    /** Hands over the leadership if this node cannot do its work. Nobody waits for the result. */
+    /** Transfers the leadership if this node cannot do its work. Nobody waits for the result. */
     private void handOverIfUnfit() {
         fitness.leads(nowNanos, bearings.commitIndex(), bearings.lastIndex());
         if (!health.hasFitPeer()) return;
@@ -415,7 +427,7 @@ public final class Replica implements Resident {
             step(new Input.SnapshotInstalled(state.applied(), members));
         }
 
-        /** A snapshot that ends after the current state may replace it, even one given up. */
+        /** A snapshot that ends after the current state may replace it, even a quarantined one. */
         @Override
         public long commitIndex() {
             return digests.isGivenUp() ? state.applied().index() : bearings.commitIndex();
@@ -444,7 +456,7 @@ public final class Replica implements Resident {
         }
     }
 
-    /** Stops showing the state until it is replaced or found sound. */
+    /** Quarantines the state: it is not served until it is replaced or found healthy. */
     private void conceal() {
         fitness.unsound();
         reads.refuseAll(new Failure.StateUnsound());

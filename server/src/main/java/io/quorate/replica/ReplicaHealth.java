@@ -2,10 +2,10 @@ package io.quorate.replica;
 
 import io.quorate.core.engine.PeerMessage;
 
-/** The worst that is true of one member's replica of a group. */
+/** The health of one member's replica of a group: its worst problem, if it has any. */
 public enum ReplicaHealth {
     FIT("is fit"),
-    /** The whole group has this trouble, so no other member would be a better leader. */
+    /** The whole group has this problem, so no other member would be a better leader. */
     DIVIDED("has found that the members' data differs"),
     BEHIND("is catching up"),
     STORE_STALLED("has a store that takes no writes"),
@@ -28,7 +28,7 @@ public enum ReplicaHealth {
         this.predicate = predicate;
     }
 
-    /** Whether such a member may be given the group. */
+    /** Whether such a member may lead the group. */
     public boolean mayLead() {
         return this == FIT || this == DIVIDED;
     }

@@ -9,8 +9,8 @@ import io.quorate.replica.history.HistoryStatus;
  * @param engine what its engine knows
  * @param appliedIndex the last entry that its state machine has applied
  * @param revision the revision of its state machine
- * @param requestsInFlight client requests that wait for an answer
- * @param history the progress of removing old history
+ * @param requestsInFlight client requests that wait for a response
+ * @param history the progress of purging old history
  * @param underway waiting reads, open watches and snapshots in transfer
  */
 public record ReplicaStatus(

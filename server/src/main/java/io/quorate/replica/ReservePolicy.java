@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which commands a leader still takes in one turn when its disk is full: those that free
- * space, and those that they need. They use the room that the node has kept in reserve. A delete
- * first copies its values into the history, so deletes stop while a compaction still finds room.
+ * Decides which commands a leader still accepts in one turn when its disk is full: those that free
+ * space, and those that they need. They use the space that the node has kept in reserve. A delete
+ * first copies its values into the history, so deletes stop while a compaction still has enough space.
  */
 final class ReservePolicy {
 
@@ -29,7 +29,7 @@ final class ReservePolicy {
         NOTHING,
         /** A row, to keep a client or a lease. */
         ROW,
-        /** Room for the history of what it deletes. */
+        /** Space for the history of what it deletes. */
         HISTORY,
         /** It frees nothing. */
         ROOM

@@ -4,19 +4,19 @@ import io.quorate.core.NodeId;
 
 import java.util.Queue;
 
-/** What a node's loop drives: its part in one group. One loop owns it, and it never blocks. */
+/** A node's replica of one consensus group or ring, as the node's loop drives it. One loop owns it, and it never blocks. */
 public interface Resident {
 
     /**
      * Runs one turn.
      *
      * @param now the loop's monotonic clock, in nanoseconds
-     * @param arrivals the waiting arrivals; empty afterwards
+     * @param arrivals the waiting inputs; empty afterwards
      */
     void turn(long now, Queue<Arrival> arrivals);
 
     /**
-     * When the resident needs its next {@link Arrival.Tick}, on the clock of its turns. The loop
+     * When the replica needs its next {@link Arrival.Tick}, on the clock of its turns. The loop
      * asks after each turn. The first turn has a tick, and so has every turn for which this time
      * has come. An early tick does no harm.
      */

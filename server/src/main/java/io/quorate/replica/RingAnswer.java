@@ -2,10 +2,10 @@ package io.quorate.replica;
 
 import io.quorate.core.dynamo.Reply;
 
-/** Takes the result of a call to a quorum keyspace. One method is called once, on the loop. */
+/** The callback for a call to a quorum keyspace. One method is called once, on the loop. */
 public interface RingAnswer {
 
-    /** The ring has answered. */
+    /** The ring has responded. */
     void replied(Reply reply);
 
     /** The node refused the call before the ring saw it. */

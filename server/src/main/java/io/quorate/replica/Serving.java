@@ -6,7 +6,7 @@ import io.quorate.core.state.KeyValueMachine;
 
 import java.util.Optional;
 
-/** Shows a replica's state to callers, and knows the position that their answers name. */
+/** Serves a replica's state to readers, and tracks the position that responses carry. */
 final class Serving implements Reads.Server {
 
     private final Bearings bearings;

@@ -24,7 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A replica's part in snapshots. It passes arrivals on to the sending and the receiving side, and
+ * Coordinates a replica's snapshot transfers. It passes inputs to the sender and the receiver, and
  * acts on their results.
  */
 final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compaction.Receivers {
@@ -52,7 +52,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
         /** Where a snapshot of this state would end; empty if no member may get one. */
         OptionalLong givenUpTo();
 
-        /** Whether a member must wait for this state, because its copy could end a division. */
+        /** Whether a member must wait for this state, because its copy could decide a divergence. */
         boolean isWithheldFrom(NodeId member);
 
         /** The last index that the journal has dropped. */
@@ -62,7 +62,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
     /** How often a transfer that is under way gets its share of the rate, and is checked. */
     private static final long PACE_NANOS = 5_000_000;
 
-    /** How often a group looks whether it is its turn to send. */
+    /** How often a group checks whether it is its turn to send. */
     private static final long WAIT_NANOS = 100_000_000;
 
     private static final String DIVIDED =
@@ -121,7 +121,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
         if (withheld.add(to)) event(new SnapshotEvent.NotSent(to, DIVIDED));
     }
 
-    /** Ends the transfers that must not go on, because the states are now known to be divided. */
+    /** Ends the transfers that must not go on, because the states are now known to have diverged. */
     void stopWithheld() {
         sending.stop(owner::isWithheldFrom, DIVIDED);
     }
@@ -132,7 +132,7 @@ final class Snapshotting implements Timed, Sending.Owner, Receiving.Owner, Compa
         return true;
     }
 
-    /** Asks a member for a state that goes beyond this one. */
+    /** Requests a snapshot from a member that is newer than this state. */
     void askForState(NodeId member, long behindIndex) {
         send(member, new SnapshotMessage.Needed(behindIndex));
     }

@@ -28,7 +28,7 @@ final class Solitude {
 
     /**
      * Whether a state holds everything that any caller may have seen. That is never sure once a
-     * member was removed, because it gets entries for a while, and may show them.
+     * member was removed, because it gets entries for a while, and may serve them.
      */
     boolean hasAllThatWasShown(long appliedIndex) {
         Members members = bearings.members();

@@ -4,7 +4,7 @@ import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 
 /**
- * The position of a replica when it answered.
+ * The position of a replica when it responded: its term, epoch and revision.
  *
  * @param term the replica's term or ballot round
  * @param reached the epoch and revision of its state

@@ -16,39 +16,39 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A replica's work on its states on disk, split into pieces that run one after the other, off the
+ * A replica's disk work on its state (flushes, snapshots, scrubs, history reads), split into tasks that run one after the other, off the
  * loop. A thread runs them on a real node, an actor in the simulator, and the test itself in unit
  * tests. Because of this order, a flush never meets a store that is being closed.
  *
- * <p>If a snapshot from another member cannot be installed, the replica gets an answer that says
- * so. If work on this node's own state fails, the piece throws, and the place that runs it must
+ * <p>If a snapshot from another member cannot be installed, the replica gets a result that says
+ * so. If work on this node's own state fails, the task throws, and its runner must
  * handle the failure.
  */
 public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryReads {
 
-    /** What a piece of work waits for. The simulator derives its duration from this. */
+    /** What a task waits for. The simulator derives its duration from this. */
     public enum Cost {
-        /** Until what was written is durable. */
+        /** An fsync. */
         FORCE,
-        /** Until a block was read or written. */
+        /** The read or write of a block. */
         BLOCK,
-        /** Until it is its turn. */
+        /** Only the tasks before it. */
         NONE
     }
 
-    /** One piece of work. */
+    /** One unit of disk work. */
     public interface Piece {
         /** Does the work. If it throws, this node stops. */
         void run() throws IOException;
     }
 
-    /** The place where the work runs. */
+    /** Runs the tasks. */
     public interface Place {
 
-        /** Queues a piece of work, which runs after all earlier ones. */
+        /** Queues a task, which runs after all earlier ones. */
         void post(Cost cost, Piece piece);
 
-        /** A flush found no room on the disk. The journal grows until a flush succeeds. */
+        /** A flush found no space on the disk. The journal grows until a flush succeeds. */
         void noRoomToFlush();
 
         /** A snapshot could not be taken or read. The node goes on. */
@@ -60,9 +60,9 @@ public final class StateWork implements Snapshots, Flusher, Scrubbing, HistoryRe
     private final Consumer<Arrival> arrivals;
 
     /**
-     * Creates the work on a shelf, which only the given place may use from then on.
+     * Creates a worker for state directories, which only the given runner may use from then on.
      *
-     * @param arrivals where the answers go
+     * @param arrivals where the results go
      */
     public StateWork(StateShelf shelf, Place place, Consumer<Arrival> arrivals) {
         this.shelf = shelf;

@@ -1,16 +1,14 @@
 package io.quorate.replica;
 
-import io.quorate.replica.digest.Digests;
 import io.quorate.replica.snapshot.SnapshotProgress;
-import io.quorate.replica.watch.WatchHub;
 
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The work that a replica has under way, for metrics and status.
+ * The work that a replica has in flight, for metrics and status.
  *
- * @param reads client reads that wait for an answer
+ * @param reads client reads that wait for a response
  * @param sessionReads those of them that wait for their session's floor
  * @param sessionWaits reads that have had to wait for their session's floor since the start
  * @param watches open watches
@@ -29,19 +27,7 @@ public record Underway(
         Optional<SnapshotProgress> receiving,
         long scrubBytes) {
 
-    /** No work under way. */
+    /** No work in flight. */
     public static final Underway NOTHING =
             new Underway(0, 0, 0, 0, 0, List.of(), Optional.empty(), 0);
-
-    static Underway of(Reads reads, WatchHub watches, Snapshotting snapshots, Digests digests) {
-        return new Underway(
-                reads.size(),
-                reads.sessionsWaiting(),
-                reads.sessionWaits(),
-                watches.size(),
-                watches.behind(),
-                snapshots.sending(),
-                snapshots.receiving(),
-                digests.scrubBytes());
-    }
 }

@@ -8,7 +8,7 @@ import io.quorate.replica.history.Keeping;
 
 /**
  * The commands that a leader proposes by itself: a new cluster version, a compaction of old
- * history, and the time of the log when something is due. Compactions are in no hurry, so the ticks
+ * history, and the time of the log when a lease or another deadline expires. Compactions are in no hurry, so the ticks
  * of the heartbeats are enough for them.
  */
 final class Upkeep implements Timed {

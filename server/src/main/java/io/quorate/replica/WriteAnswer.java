@@ -18,7 +18,7 @@ public interface WriteAnswer {
      * Whether the replica may still propose the write. The replica asks right before it does so. If
      * not, the write fails with {@link Failure.OutOfTurn}, because an earlier write that had to
      * take effect first was not done. The caller will send that one again. Or the caller has given
-     * up, and hears nothing.
+     * up, and gets no response.
      */
     default boolean mayBeDone() {
         return true;

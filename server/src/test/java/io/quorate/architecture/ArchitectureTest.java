@@ -21,14 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Holds the laws over the server's own classes, and holds that each law can be broken. */
+/** Checks the architecture rules on the server's classes, and that each rule finds its offenders. */
 class ArchitectureTest {
 
     private static final Path MAIN = compiled(Kvd.class);
     private static final Path TEST = compiled(ArchitectureTest.class);
     private static final JavaClasses HOUSE = new ClassFileImporter().importPaths(MAIN);
 
-    /** The house with every offender in it. */
+    /** The production classes together with all offenders. */
     private static final JavaClasses HOUSE_OF_OFFENDERS = withOffenders();
 
     static Stream<Law> laws() {

@@ -11,10 +11,10 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
 import java.util.Set;
 
-/** What rings 1 and 2 must not touch, since it makes one seed run in two ways. */
+/** What the core and replica layers must not use, because it makes runs of the same seed differ. */
 final class Determinism extends ArchCondition<JavaClass> {
 
-    /** The only packages outside of the house. */
+    /** The only allowed packages outside this project. */
     private static final Set<String> PACKAGES =
             Set.of(
                     "java.lang",
@@ -42,7 +42,7 @@ final class Determinism extends ArchCondition<JavaClass> {
                     "java.time.Duration",
                     "java.util.concurrent.TimeUnit");
 
-    /** Classes of those packages that bring threads, the machine, chance, or a salted order. */
+    /** Classes of those packages that bring threads, the environment, randomness, or a salted order. */
     private static final Set<String> BANNED =
             Set.of(
                     "java.lang.InheritableThreadLocal",

@@ -5,11 +5,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 
 /**
- * A rule of the house, and classes of the test tree that break it: a rule that does not find them
- * is worth nothing.
+ * An architecture rule, with test classes that break it to show that the rule works.
  *
- * @param name a claim
- * @param rule what holds it
+ * @param name what the rule demands
+ * @param rule what checks it
  * @param offenders each breaks the rule by itself
  */
 record Law(String name, ArchRule rule, List<Class<?>> offenders) {

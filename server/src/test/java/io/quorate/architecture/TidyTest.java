@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What the compiler and the formatter do not hold, read off the sources of every module. */
+/** Checks style rules that the compiler and the formatter do not, in the sources of every module. */
 class TidyTest {
 
     /** The tree, from this module's directory, where tests run. */
@@ -28,12 +28,12 @@ class TidyTest {
     private static final String THESE_RULES = "/architecture/(TidyTest|Determinism)\\.java";
 
     /**
-     * Something that no source may say.
+     * A pattern that no source may contain.
      *
      * @param why what to do instead
      * @param forbidden found within a line
-     * @param where the files it holds for
-     * @param except files it does not hold for, each for a reason
+     * @param where the files it applies to
+     * @param except files it does not apply to, each for a reason
      * @param offence a line that must be found
      */
     record Rule(String why, Pattern forbidden, Pattern where, Pattern except, String offence) {
@@ -151,7 +151,7 @@ class TidyTest {
         assertFalse(rule.finds("    var commands = store.read(key);"));
     }
 
-    /** But for text blocks, whose lines are tables and commands that a break would spoil. */
+    /** Text blocks are exempt, because a line break would spoil their tables and commands. */
     @Test
     void noLineIsTooWide() throws IOException {
         List<String> found = new ArrayList<>();

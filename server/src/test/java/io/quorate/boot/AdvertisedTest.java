@@ -47,7 +47,7 @@ class AdvertisedTest {
                         .contains("kv_1:1, which is no valid address"));
     }
 
-    /** The image listens so. Nothing in the settings says which host the node has. */
+    /** This is how the image listens. Nothing in the settings says which host the node has. */
     @Test
     void aNodeThatJoinsOnAllInterfacesSaysSoIfItNamesNoHost() {
         String joins = "--id n4 --join n1:7101 --client-listen 0.0.0.0:7101 --peer-listen ";
@@ -63,7 +63,7 @@ class AdvertisedTest {
         }
     }
 
-    /** Of a Service called kvd-0 or kvd-client, beside this container. */
+    /** These come from a Service called kvd-0 or kvd-client, beside this container. */
     @Test
     void whatKubernetesSaysOfServicesIsNoSetting() {
         Map<String, String> links =

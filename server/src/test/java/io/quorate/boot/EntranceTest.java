@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A node with a new data directory, whose disk is full when the members judge it. */
+/** A node with a new data directory, whose disk is full when the members accept or refuse it. */
 final class EntranceTest {
 
     private static final NodeId N2 = new NodeId("n2");

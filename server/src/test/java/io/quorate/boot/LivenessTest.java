@@ -30,7 +30,7 @@ class LivenessTest {
         };
     }
 
-    /** Whoever restarts it then undoes what it has mended, and the next probe finds it so again. */
+    /** A restart would undo its repair, and the next probe would fail again. */
     @Test
     void aNodeThatRefusesToReadIsLeftRunning() {
         List<Failure> refusals =

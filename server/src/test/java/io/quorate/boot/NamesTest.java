@@ -10,8 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * What a JVM remembers of names is settled by its first question, so it is looked at in a process
- * of its own, and as the JVM itself sees it.
+ * The first lookup fixes a JVM's DNS cache policy. So this runs a new process and reads the JVM's own policy.
  */
 class NamesTest {
 

@@ -69,7 +69,7 @@ final class NodeTest {
     private static final long PATIENCE_SECONDS = 20;
     private static final int VALUE_BYTES = 700_000;
 
-    /** What clients take, while they are there. */
+    /** The resources that connected clients use. */
     private static final List<String> GAUGES =
             List.of(
                     "calls",
@@ -227,7 +227,7 @@ final class NodeTest {
         assertEquals(List.of(), List.copyOf(fatal));
     }
 
-    /** A range, a watch, a wait for a lock, and streams: nobody reads more than one answer. */
+    /** A range, a watch, a wait for a lock, and streams: nobody reads more than one response. */
     private List<Reader<?, ?>> openOneOfEach() {
         for (long lease : List.of(1L, 2L)) {
             LeasesGrpc.newBlockingStub(channel)
@@ -262,7 +262,7 @@ final class NodeTest {
         return (long) Double.parseDouble(value.group(1));
     }
 
-    /** Reads one answer. */
+    /** Reads one response. */
     private static final class Reader<Q, A> implements ClientResponseObserver<Q, A> {
 
         private final BlockingQueue<Optional<A>> first = new LinkedBlockingQueue<>();

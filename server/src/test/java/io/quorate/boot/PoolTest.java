@@ -28,7 +28,7 @@ class PoolTest {
         }
     }
 
-    /** A slow read may end after the loop that would have sent its answer. */
+    /** A slow read may end after the loop that would have sent its response. */
     @Test
     void anAnswerThatNobodyTakesAnyMoreIsNotFatal() throws Exception {
         var fatal = new CompletableFuture<Throwable>();

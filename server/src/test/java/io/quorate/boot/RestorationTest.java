@@ -149,7 +149,7 @@ class RestorationTest {
         assertEquals(bases.getFirst(), bases.getLast());
     }
 
-    /** So a node of the cluster that was saved, or a member without the file, is a stranger. */
+    /** So a node of the cluster that was saved, or a member without the file, is refused. */
     @Test
     void theClusterIsAnotherThanTheOneOfTheSameSettingsAndTheSameForWhoeverHasTheFile()
             throws Exception {
@@ -216,7 +216,7 @@ class RestorationTest {
         ItsCluster.of(restoring("n1"));
     }
 
-    /** Group 1, which names the homes 'orders' and 'drafts', and the group of the first. */
+    /** Group 1, which names the keyspaces 'orders' and 'drafts', and the group of the first. */
     private List<byte[]> savedGroups() throws IOException {
         var route = new Route.InGroup(EngineKind.RAFT, Members.NONE);
         try (StateShelf first = shelf("first");

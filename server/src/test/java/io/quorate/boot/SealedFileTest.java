@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a node writes about itself. */
+/** The small files in a node's data directory. */
 final class SealedFileTest {
 
     @TempDir Path directory;

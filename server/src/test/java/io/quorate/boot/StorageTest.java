@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What is found of a node's parts at its start, and whether they are its own. */
+/** A starting node checks that its journal and store exist and are its own. */
 final class StorageTest {
 
     private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202,n3=127.0.0.1:7203";
@@ -120,7 +120,7 @@ final class StorageTest {
         assertRefused("n1", "and this node needs journal");
     }
 
-    /** Whoever had met a peer had a journal, whatever version it was. */
+    /** In every version, a node that had met a peer had a journal. */
     @Test
     void aDirectoryOfAVersionWithoutTiesGetsThemIfItsJournalIsThere() throws Exception {
         start("n1", StorageTest::takePart);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Whether kvd and kvctl take a command line as it stands in the manual. Nothing is run. */
+/** Checks that kvd and kvctl accept a command line from the manual. Nothing is run. */
 final class CommandLines {
 
     /** Stands for arguments that an example leaves out: the others are checked all the same. */

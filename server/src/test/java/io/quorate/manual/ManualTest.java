@@ -44,7 +44,7 @@ class ManualTest {
         assertTrue(wrong.isEmpty(), () -> "\n" + String.join("\n", wrong) + "\n");
     }
 
-    /** Else their commands would pass unseen. */
+    /** Otherwise their commands would not be checked. */
     @ParameterizedTest
     @ValueSource(strings = {"operating.md", "digest.md"})
     void theCommandsOfAPageAreRead(String page) throws IOException {

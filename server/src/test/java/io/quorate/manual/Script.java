@@ -19,7 +19,7 @@ final class Script {
     /** A variable that no line sets. */
     private static final Pattern UNKNOWN = Pattern.compile("\\$(\\w+|\\{[^}]*})");
 
-    /** Stands for a value that only a run would tell, wherever a text or a number is wanted. */
+    /** Stands for a value that is known only at run time, wherever a text or a number is wanted. */
     private static final String SOMETHING = "1";
 
     private final List<Command> commands = new ArrayList<>();

@@ -12,8 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that looks for a planted bug, until it says that it found something, ends, or takes too
- * long. It lives for seconds, so its compiler does not optimise much: that halves its time.
+ * A process that searches for a planted bug, until it reports a failure, ends or times out. It lives for seconds, so its compiler does not optimise much: that halves its time.
  */
 final class Finding {
 
@@ -36,10 +35,10 @@ final class Finding {
     }
 
     /**
-     * Runs a program to its first line that begins with a sign.
+     * Runs a program to its first line that begins with a marker.
      *
      * @param arguments of the virtual machine and the program: options, class, its arguments
-     * @return that line, without the sign; empty if there was none, or none within the time
+     * @return that line, without the marker; empty if there was none, or none within the time
      */
     static Optional<String> first(
             String sign, Duration atMost, String classPath, List<String> arguments)

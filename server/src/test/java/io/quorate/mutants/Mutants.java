@@ -11,16 +11,16 @@ import java.util.Random;
 import java.util.regex.Pattern;
 
 /**
- * Plants every bug, one at a time, and looks whether it is found. System properties:
+ * Plants every bug, one at a time, and checks whether it is found. System properties:
  *
  * <pre>
  *   mutants.only        only those whose name this expression is found in
  *   mutants.sample      so many of them, drawn by mutants.draw
- *   mutants.seeds       the most seeds for a bug that a test finds; 100 if nothing is said
- *   mutants.seedsAlone  the most seeds for one that no test finds; 20,000 if nothing is said
- *   mutants.seconds     the most seconds for each finder; 300 if nothing is said
+ *   mutants.seeds       the most seeds for a bug that a test finds; 100 by default
+ *   mutants.seedsAlone  the most seeds for one that no test finds; 20,000 by default
+ *   mutants.seconds     the most seconds for each finder; 300 by default
  *   mutants.results     the file that a run goes on from; target/mutants/results.tsv
- *   mutants.record      true: what came of them goes to the tree, and the table to its page
+ *   mutants.record      true: writes the results to the tree, and the table to its page
  * </pre>
  */
 public final class Mutants {
@@ -32,7 +32,7 @@ public final class Mutants {
         if (!areAllFound()) System.exit(1);
     }
 
-    /** Runs what the properties say, prints the table, and answers whether all were found. */
+    /** Runs what the properties say, prints the table, and returns whether all were found. */
     static boolean areAllFound() throws IOException, InterruptedException {
         Path directory = Mutant.TREE.resolve("server/target/mutants");
         String file = System.getProperty("mutants.results");

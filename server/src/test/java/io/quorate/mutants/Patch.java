@@ -6,17 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A unified diff. It is applied by what it says, not by its line numbers, so that it outlives
- * changes elsewhere in its files: the lines that a hunk expects must stand together exactly once.
+ * A unified diff. It is applied by its content and not by line numbers, so that it survives other changes in its files. The lines that a hunk expects must occur together exactly once.
  *
  * @param hunks of each file, by its path from the tree's root
  */
 record Patch(Map<String, List<Hunk>> hunks) {
 
     /**
-     * One place.
+     * One change.
      *
-     * @param before the lines that stand there
+     * @param before the lines that are there now
      * @param after the lines that take their place
      */
     record Hunk(List<String> before, List<String> after) {}
@@ -48,7 +47,7 @@ record Patch(Map<String, List<Hunk>> hunks) {
     /**
      * A file with its hunks applied.
      *
-     * @throws IllegalArgumentException if a hunk's lines stand nowhere, or more than once
+     * @throws IllegalArgumentException if a hunk's lines are missing or occur more than once
      */
     List<String> apply(String file, List<String> source) {
         List<String> patched = new ArrayList<>(source);

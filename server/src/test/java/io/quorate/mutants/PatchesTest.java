@@ -60,7 +60,7 @@ class PatchesTest {
         }
     }
 
-    /** What is new or has changed is planted, and what became of it is recorded. */
+    /** A new or changed bug must be planted, and its result recorded. */
     @Test
     void eachIsKnownToBeFound() throws IOException {
         var recorded = new Results(Results.RECORDED);

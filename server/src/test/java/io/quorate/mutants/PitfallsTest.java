@@ -26,7 +26,7 @@ class PitfallsTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| [^|]+ \\| ([^|]+) \\|");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
-    /** Of each pitfall, what is said to hold it off. */
+    /** For each pitfall, the tests and planted bugs that cover it. */
     private static Map<Long, String> rows() throws IOException {
         var rows = new TreeMap<Long, String>();
         for (String line : Files.readAllLines(Mutant.TREE.resolve("docs/pitfalls.md"))) {

@@ -11,12 +11,11 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A file with a line for each mutant that was run, by name: so a run that was interrupted goes on
- * where it was. What became of a patch that has changed since does not count.
+ * The results of mutants, one line each, so that an interrupted run can resume. The result of a patch that has changed since is ignored.
  */
 final class Results {
 
-    /** As they were when all were planted last. */
+    /** The results of the last full run. */
     static final Path RECORDED = Mutant.TREE.resolve("server/src/test/mutants/results.tsv");
 
     private final Path file;
@@ -28,7 +27,7 @@ final class Results {
         for (String line : Files.readAllLines(file)) lines.put(line.split("\t", 2)[0], line);
     }
 
-    /** By what is changed, not by what stands around it. */
+    /** Covers the changed lines, but not their context. */
     private static String version(Mutant mutant) {
         var crc = new CRC32C();
         mutant.text()
@@ -38,7 +37,7 @@ final class Results {
         return Long.toHexString(crc.getValue());
     }
 
-    /** What became of this very mutant; empty if it was not run. */
+    /** The result of this version of the mutant; empty if it was not run. */
     Optional<Verdict> verdict(Mutant mutant) {
         String start = mutant.name() + "\t" + version(mutant) + "\t";
         return Optional.ofNullable(lines.get(mutant.name()))
@@ -52,7 +51,7 @@ final class Results {
         write();
     }
 
-    /** Keeps only what is of these mutants as they are now. */
+    /** Keeps only the results of the current versions of these mutants. */
     void keepOnly(List<Mutant> mutants) throws IOException {
         var kept = new TreeMap<String, String>();
         for (Mutant mutant : mutants) {

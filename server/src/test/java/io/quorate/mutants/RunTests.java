@@ -14,7 +14,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 final class RunTests {
 
     /**
-     * The line that tells of the failure begins so; then come the test, a colon, and the reason.
+     * The prefix of the line that reports the failure. Then come the test, a colon, and the reason.
      */
     static final String FOUND = "found by ";
 

@@ -26,11 +26,11 @@ import javax.tools.ToolProvider;
 final class Trial {
 
     /**
-     * How long to look.
+     * How long to search.
      *
      * @param seeds at most so many if a test has found the bug already; 0 leaves the simulator out
      * @param seedsAlone at most so many if none has
-     * @param atMost a finder's time; what it does not say until then is not found
+     * @param atMost the timeout of each finder
      */
     record Effort(long seeds, long seedsAlone, Duration atMost) {}
 
@@ -39,7 +39,7 @@ final class Trial {
     private static final Pattern SEED_FAILED = Pattern.compile("(\\d+) .*");
     private static final int LINE_MAX = 160;
 
-    /** What became of seeds without any mutant. */
+    /** Whether each seed passes without a mutant. */
     private static final Map<Long, Boolean> RIGHT_SEEDS = new TreeMap<>();
 
     private final Mutant mutant;
@@ -104,7 +104,7 @@ final class Trial {
         return Optional.of(testAndWhy[0]);
     }
 
-    /** A seed that fails without the mutant too tells nothing of it. */
+    /** A seed that fails without the mutant too proves nothing. */
     private Seeds simulation(long seeds) throws IOException, InterruptedException {
         long first = 1;
         while (first <= seeds) {

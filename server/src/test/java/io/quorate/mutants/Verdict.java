@@ -3,11 +3,11 @@ package io.quorate.mutants;
 import java.util.Optional;
 
 /**
- * What became of a planted bug.
+ * The result of planting one bug.
  *
  * @param test the first test that fails with it, as {@code Class.method}; empty if none does, or
  *     none is named for it
- * @param seeds what the simulator made of it
+ * @param seeds the simulator's result
  * @param by what failed, in one line
  */
 record Verdict(Optional<String> test, Seeds seeds, String by) {
@@ -18,7 +18,7 @@ record Verdict(Optional<String> test, Seeds seeds, String by) {
     /** How many seeds the simulator needs, counted from 1. */
     sealed interface Seeds {
 
-        /** It was not asked, since it is not named, or since a test was enough. */
+        /** The simulator did not run, because the bug does not name it, or because a test was enough. */
         record NotTried() implements Seeds {}
 
         /** That seed was the first to fail. */

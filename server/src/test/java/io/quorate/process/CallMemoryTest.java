@@ -152,7 +152,7 @@ class CallMemoryTest {
         }
     }
 
-    /** Each stream waits for room for its first answers, and has a window of requests behind. */
+    /** Each stream waits for memory for its first responses, and has a window of requests behind. */
     @ParameterizedTest
     @ValueSource(ints = {100 << 10, 1 << 20})
     void streamsThatSendAheadWithoutReadingDoNotUseUpTheMemory(int valueBytes) {
@@ -174,7 +174,7 @@ class CallMemoryTest {
         double refused = server.metric(REFUSED);
         try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
             senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
-            // A client that reads nothing learns of an end only if no answer came before it.
+            // A client that reads nothing learns of an end only if no response came before it.
             server.await(
                     "ended", () -> senders.ended() > 0 || server.metric(REFUSED) >= refused + 100);
             assertServes();

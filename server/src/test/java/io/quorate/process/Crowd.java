@@ -26,11 +26,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
-/** Many callers over some connections, who keep nothing of what they are answered. */
+/** Many concurrent callers on a few connections. They discard their responses. */
 final class Crowd implements AutoCloseable {
 
     /**
-     * What a call may be sent that was not asked for: little, so that the server keeps the rest.
+     * The flow control window. It is small, so that the server has to buffer the rest.
      */
     private static final int WINDOW_BYTES = 64 << 10;
 
@@ -39,7 +39,7 @@ final class Crowd implements AutoCloseable {
     /** How the end of a call begins that has no detail of the protocol. */
     static final String UNTYPED = "without a detail: ";
 
-    /** Whether answers are read. */
+    /** Whether responses are read. */
     enum Manners {
         READS,
         READS_WHEN_TOLD
@@ -82,13 +82,13 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /** Has so many make a call at once. */
+    /** Starts this many calls at once. */
     void call(
             int count, Manners manners, MethodDescriptor<?, ?> what, IntFunction<Message> request) {
         stream(count, manners, what, caller -> List.of(request.apply(caller)));
     }
 
-    /** The same with several requests for each call, sent without waiting for answers. */
+    /** The same with several requests for each call, sent without waiting for responses. */
     void stream(
             int count,
             Manners manners,
@@ -112,13 +112,13 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    /** Those who were to wait read their answers now. */
+    /** The waiting callers read their responses now. */
     void readOn() {
         waiting.forEach(call -> call.request(1));
         waiting.clear();
     }
 
-    /** How many calls have begun to be answered. */
+    /** How many calls have received response headers. */
     long begun() {
         return begun.get();
     }
@@ -128,12 +128,12 @@ final class Crowd implements AutoCloseable {
         return ended.get();
     }
 
-    /** How many answers have come. */
+    /** How many responses have come. */
     long answers() {
         return messages.get();
     }
 
-    /** How many answers of half a MiB or more have come. */
+    /** How many responses of half a MiB or more have come. */
     long largeAnswers() {
         return large.get();
     }

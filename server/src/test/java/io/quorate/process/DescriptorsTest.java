@@ -116,7 +116,7 @@ class DescriptorsTest {
         }
     }
 
-    /** One speaks to the wrong port, the other is gone without a word: neither answers a ping. */
+    /** One speaks to the wrong port, the other is gone without a word: neither responds to a ping. */
     @Test
     void whoeverIsNotThereAnyMoreKeepsNoConnection(@TempDir Path directory) throws IOException {
         try (var server = new ServerProcess(directory, FILES);

@@ -83,7 +83,7 @@ class FullDiskTest {
                                 "8MiB");
                 var caller = new Crowd(server.clientAddress(), 1)) {
             long puts = 0;
-            // A flush that is under way at the first refusal may give room back.
+            // A flush that is under way at the first refusal may free some space.
             while (isDone(server, caller, put(puts++))
                     || server.metric("quorate_disk_wal_full") == 0) {
                 assertTrue(puts < 400, () -> caller.ends() + "");
@@ -102,7 +102,7 @@ class FullDiskTest {
         }
     }
 
-    /** The store has to write files of its own all the time, and finds no room for them. */
+    /** The store has to write files of its own all the time, and finds no space for them. */
     @Test
     void whatOthersLeaveNoRoomForIsRefusedAndReadsGoOn() {
         runs("rm " + volume + "/spare");

@@ -37,7 +37,7 @@ final class BelongingTest {
         assertEquals(List.of(new Footing.Sure()), kept);
     }
 
-    /** n2 has lost its disk too, so it takes whoever comes. */
+    /** n2 has lost its disk too, so it accepts any node. */
     @Test
     void oneWhoKnowsAnotherDirectoryCountsForMoreThanAllWhoKnowNone() {
         Belonging n1 = n1(new Footing.New(), THREE);
@@ -102,7 +102,7 @@ final class BelongingTest {
         }
     }
 
-    /** It had joined, and left before all had taken it. */
+    /** It had joined, and left before all had accepted it. */
     @Test
     void aMemberThatKnowsOfItsRemovalHasItsDisk() {
         var without = new Members(Phase.SETTLED, THREE.members().subList(1, 3), List.of(N1));

@@ -6,7 +6,7 @@ import io.quorate.core.NodeId;
 
 import java.util.Optional;
 
-/** What became of a change of the membership: answered once, or never. */
+/** Records the result of a change of the membership: completed at most once. */
 final class ChangeRecord implements ChangeAnswer {
 
     private boolean isDone;

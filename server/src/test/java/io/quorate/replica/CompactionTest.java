@@ -59,7 +59,7 @@ class CompactionTest {
     private final Compaction compaction =
             new Compaction(GroupId.FIRST, releases, _ -> {}, Limits.defaults(), NOBODY);
 
-    /** The journal begins behind it, so nobody can go on from a snapshot that is older. */
+    /** The journal begins after it, so no member can continue from an older snapshot. */
     @Test
     void theLogBeforeASnapshotThatWasInstalledIsGivenUp() {
         compaction.installed(new LogId(3, 206));
@@ -90,7 +90,7 @@ class CompactionTest {
         assertTrue(kept > 140 && kept < 180, () -> kept + " entries");
     }
 
-    /** Whoever gets a snapshot may get another; who writes cannot wait for the room. */
+    /** A receiver can get another snapshot, but writers cannot wait for the space. */
     @Test
     void forWantOfRoomNothingIsKeptForAReceiver() {
         long kept = 400 - releasedWith(receivers(5, 1_000_000), false).getFirst();

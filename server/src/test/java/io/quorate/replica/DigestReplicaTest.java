@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Members whose states are compared, and what becomes of one that is not as it should be. */
+/** Members compare their states, and a corrupt one is quarantined and repaired. */
 class DigestReplicaTest {
 
     private static final long MILLISECOND = 1_000_000;
@@ -45,7 +45,7 @@ class DigestReplicaTest {
         return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
     }
 
-    /** One that holds little of its log in memory. */
+    /** An engine that holds little of its log in memory. */
     private static Engine smallEngine(NodeId self, Recovered recovered) {
         var usual = RaftConfig.defaults().bounds();
         var small =
@@ -77,12 +77,12 @@ class DigestReplicaTest {
         return cluster.members().stream().filter(member -> member != leader).findFirst().get();
     }
 
-    /** Of a state that lies in memory a test can change what a disk would. */
+    /** Corrupts a state in memory, as a bad disk would. */
     static void rot(ReplicaMember member) {
         member.liveStore().rot(Family.LATEST, Bytes.utf8("~rot"), Bytes.utf8("nobody wrote this"));
     }
 
-    /** After the restart the member goes on with a digest that is not its rows'. */
+    /** After the restart the member continues with a digest that does not match its rows. */
     static void goWrong(ReplicaMember member) {
         member.liveStore().rot(Family.META, Bytes.utf8("d"), new Digest(1, 2).encode());
         member.killProcess();
@@ -156,7 +156,7 @@ class DigestReplicaTest {
         cluster.putSurely("second", "without it");
     }
 
-    /** Its log goes on, however much that is, until a state comes that goes on from there. */
+    /** Its log keeps growing until a replacement state arrives. */
     @Test
     void aMemberWhoseStateIsGivenUpCountsInEveryQuorum() {
         Limits limits = Limits.defaults().with(COMPARING);
@@ -271,7 +271,7 @@ class DigestReplicaTest {
         assertNothingIsWritten(cluster);
     }
 
-    /** One who does not tell may still differ, whoever leads, and whatever was restarted. */
+    /** A silent member may still differ, after any change of leader or restart. */
     @Test
     void aDivisionLastsWhileOneOfThemIsSilent() {
         ReplicaCluster cluster = cluster(2, COMPARING);
@@ -299,7 +299,7 @@ class DigestReplicaTest {
                 .anyMatch(report -> report.said() instanceof Said.Silent);
     }
 
-    /** Which of two states is to be kept an operator says by removing the other. */
+    /** An operator chooses one of two states by removing the other member. */
     @Test
     void whoIsRemovedDividesNobodyAnyMore() {
         ReplicaCluster cluster = cluster(2, COMPARING);
@@ -315,7 +315,7 @@ class DigestReplicaTest {
         assertTrue(write.isDone(), () -> "refused: " + write.failure());
     }
 
-    /** Two members of whom one is bad could not tell which. */
+    /** Two members of which one is corrupt could not tell which. */
     @Test
     void aChangeThatLeavesTooFewSoundStatesIsRefused() {
         ReplicaCluster cluster = cluster(3, COMPARING);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Only a fit member is given a group, whoever chooses the leader. */
+/** Only a healthy member is made leader, whoever chooses the leader. */
 final class FitLeaderTest {
 
     private static final Map<ReplicaHealth, Arrival> TROUBLES =

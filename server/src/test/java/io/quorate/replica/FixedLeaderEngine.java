@@ -25,12 +25,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The second engine that keeps the contract honest: one leader for ever, and slots that are
- * persisted, sent and acknowledged in falling order, as no Raft would. Nothing below may notice.
+ * A test engine that checks that the replica relies only on the engine contract. It has one fixed leader, and slots that are
+ * persisted, sent and acknowledged in falling order, as no Raft would. The replica and the journal must not notice.
  */
 final class FixedLeaderEngine implements Engine {
 
-    /** What it says to its peers: take this slot; I hold it; everything up to here is chosen. */
+    /** Its messages: take this slot; I hold it; everything up to here is chosen. */
     sealed interface Message extends PeerMessage {
         record Accept(Entry entry) implements Message {}
 
@@ -105,12 +105,12 @@ final class FixedLeaderEngine implements Engine {
         return effects;
     }
 
-    /** Its members and its leader are for ever. */
+    /** Its members and its leader never change. */
     private void refuse(long request) {
         effects.add(new Effect.RefuseRequest(request, new Refusal.ChangeInProgress()));
     }
 
-    /** The leader tells what is chosen, and offers again what is not. */
+    /** The leader announces what is chosen, and resends what is not. */
     private void tick(long nowNanos) {
         if (nowNanos < nextTellNanos) return;
         nextTellNanos = nowNanos + 10_000_000;

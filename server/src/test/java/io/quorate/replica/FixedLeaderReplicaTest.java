@@ -4,7 +4,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Recovered;
 
-/** The replica and the journal under an engine that is no Raft, with slots out of order. */
+/** The replica and the journal under an engine that is not Raft, with slots out of order. */
 final class FixedLeaderReplicaTest extends ReplicaContract {
 
     @Override

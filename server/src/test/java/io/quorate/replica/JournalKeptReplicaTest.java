@@ -14,10 +14,10 @@ import io.quorate.replica.snapshot.SnapshotEvent;
 
 import org.junit.jupiter.api.Test;
 
-/** How much of the journal is kept for members that lag, and for those that get a snapshot. */
+/** How much of the journal is retained for members that lag, and for those that get a snapshot. */
 class JournalKeptReplicaTest {
 
-    /** Pitfall 71: compaction does not outrun who gets a snapshot. */
+    /** Pitfall 71: compaction does not outrun a snapshot's receiver. */
     @Test
     void theJournalWaitsForWhoGetsASnapshot() {
         ReplicaCluster cluster = cluster(60_000);
@@ -31,8 +31,8 @@ class JournalKeptReplicaTest {
     }
 
     /**
-     * Else the next snapshot would follow the last for as long as anybody writes: the journal has
-     * moved on while the first was put in place.
+     * Otherwise the next snapshot would follow the last for as long as anybody writes: the journal has
+     * moved on while the first was installed.
      */
     @Test
     void theJournalWaitsUntilWhoGotASnapshotHasCaughtUp() {

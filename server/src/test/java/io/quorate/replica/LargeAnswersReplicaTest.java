@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Entries of a few bytes each that end much, in one turn: more than one batch takes. */
+/** Small entries in one turn that each remove much data: more than fits into one batch. */
 final class LargeAnswersReplicaTest {
 
     private static final int KEYS = 700;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
-/** A follower lets entries gather, and no client can tell. */
+/** A follower delays applying entries, and no client can tell. */
 final class LingeringReplicaTest {
 
     /** The follower knows of a commit after so many milliseconds. */

@@ -86,7 +86,7 @@ final class LogTimeReplicaTest {
         assertEquals(first, surely(once));
     }
 
-    /** Whoever leads anew cannot tell the time yet, and what needs none must not overtake. */
+    /** A new leader does not know the log time yet, and a write that needs no time must not overtake. */
     @Test
     void whatIsToBeDoneBehindARefusedWriteIsNotDone() {
         cluster.leader().crash();
@@ -153,7 +153,7 @@ final class LogTimeReplicaTest {
         return ((Outcome.Registered) outcome).client();
     }
 
-    /** Asks whoever leads until there is an answer. */
+    /** Retries at the current leader until there is a response. */
     private Outcome surely(Command command) {
         Optional<Outcome> outcome = Optional.empty();
         while (outcome.isEmpty()) {

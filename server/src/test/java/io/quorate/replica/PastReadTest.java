@@ -33,7 +33,7 @@ class PastReadTest {
                 }
             };
 
-    /** It would be shown the state that was saved, as if nothing had been written behind that. */
+    /** The reader would get the saved state, as if nothing had been written after it. */
     @Test
     void aRevisionThatOnlyTheSavedClusterHadIsNotShownByTheRestoredOne() {
         var state = new KeyValueMachine(new MemoryStore());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** What callers hear of what a leader accepted before it led no more. */
+/** The responses to writes that a leader accepted before it stepped down. */
 class PendingWritesTest {
 
     private static final Failure UNKNOWN = new Failure.OutcomeUnknown("in a test");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a follower answers once its disk has taken what it claims. */
+/** A follower acknowledges entries only after their fsync. */
 final class PromisesTest {
 
     private static final NodeId LEADER = new NodeId("n1");

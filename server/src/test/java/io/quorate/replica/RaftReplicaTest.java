@@ -50,7 +50,7 @@ final class RaftReplicaTest extends ReplicaContract {
         cluster.runUntil("an answer", write::isDone);
     }
 
-    /** The two without room would hand over to each other for ever. */
+    /** The two with full disks would transfer the leadership to each other for ever. */
     @Test
     void aLeadershipGoesRoundUntilSomebodyHasRoom() {
         ReplicaCluster cluster = cluster(Limits.defaults());
@@ -66,7 +66,7 @@ final class RaftReplicaTest extends ReplicaContract {
     }
 
     /**
-     * Its followers answer, so it keeps all others from leading, and get nothing onto their disks.
+     * Its followers respond, so it keeps all others from leading, and get nothing onto their disks.
      */
     @Test
     void aLeaderThatGetsNothingCommittedLetsAnotherLead() {
@@ -87,7 +87,7 @@ final class RaftReplicaTest extends ReplicaContract {
         cluster.putSurely("k", "w");
     }
 
-    /** Whoever it could hand over to may lack too much of the log, and reach one that does not. */
+    /** Any transferee may lack too much of the log, and reach one that does not. */
     @Test
     void aLeaderWithoutRoomResignsIfNobodyTakesOver() {
         ReplicaCluster cluster = cluster(Limits.defaults());
@@ -118,7 +118,7 @@ final class RaftReplicaTest extends ReplicaContract {
         assertEquals(new Failure.NotLeader(Optional.of(leader.id())), write.failure().get());
     }
 
-    /** A caller that took it for the leader would ask it for ever. */
+    /** A caller that took it for the leader would retry there for ever. */
     @Test
     void whoHasTooMuchToDoAndDoesNotLeadNamesTheLeader() {
         ReplicaCluster cluster = cluster(Limits.defaults());

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** When a read is served, and when it is told why not, by a clock that the test moves. */
+/** When a read is served, and when it fails, on a clock that the test advances. */
 final class ReadsTest {
 
     private static final long MS = 1_000_000;
@@ -27,7 +27,7 @@ final class ReadsTest {
     private final List<Failure> observed = new ArrayList<>();
     private final Reads reads = new Reads(new Here(), new Observed());
 
-    /** What a read came to: where the state stood, or why not; empty while it waits. */
+    /** The result of a read: the state's position, or the failure; empty while it waits. */
     private static final class Record implements ReadAnswer {
 
         private final List<Object> answers = new ArrayList<>();
@@ -105,7 +105,7 @@ final class ReadsTest {
         return List.of(new Standing(3, here, millis * MS));
     }
 
-    /** An index is asked for, confirmed so much later, and applied. */
+    /** A read index is requested, confirmed after a delay, and applied. */
     private void round(long ticket, long millis) {
         assertEquals(OptionalLong.of(ticket), reads.ask(now));
         now += millis * MS;

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Replicas over journals and stores in memory, moved by hand on one thread by virtual time: each
+ * Replicas over journals and stores in memory, stepped by the test on one thread by virtual time: each
  * step is a millisecond, in which messages of the step before arrive, disks finish and turns run.
  */
 final class ReplicaCluster {
@@ -43,7 +43,7 @@ final class ReplicaCluster {
         LATE,
         TWICE,
         LOST,
-        /** A bit of its content is another. */
+        /** One bit of its content is flipped. */
         DAMAGED
     }
 
@@ -108,7 +108,7 @@ final class ReplicaCluster {
                 chunk.snapshot(), chunk.file(), chunk.offset(), chunk.crc(), Bytes.wrap(content));
     }
 
-    /** From here on each message has the fate that is said. */
+    /** From now on this function decides what happens to each message. */
     void disturb(Function<PeerMessage, Fate> ofMessages) {
         fates = ofMessages;
     }
@@ -130,7 +130,7 @@ final class ReplicaCluster {
         for (ReplicaMember member : members) member.step(nowNanos);
     }
 
-    /** Steps until something is so; a cluster that does not get there in a minute is stuck. */
+    /** Steps until a condition holds; a cluster that does not get there in a minute is stuck. */
     void runUntil(String what, BooleanSupplier isSo) {
         for (int steps = 0; !isSo.getAsBoolean(); steps++) {
             if (steps == STEPS_MAX) throw new AssertionError("never: " + what);
@@ -175,7 +175,7 @@ final class ReplicaCluster {
                                                 member.clusterVersion() == ClusterVersion.NEWEST));
     }
 
-    /** Offers a write to a member and answers what becomes of it. */
+    /** Submits a write to a member and returns the record of its result. */
     WriteRecord put(ReplicaMember member, String key, String value) {
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.utf8(value));
         var record = new WriteRecord();

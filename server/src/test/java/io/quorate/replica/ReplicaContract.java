@@ -196,7 +196,7 @@ abstract class ReplicaContract {
         assertEquals(Optional.of("old"), read.value());
     }
 
-    /** A follower has applied the write, and may have shown it. */
+    /** A follower has applied the write, and may have served it. */
     @Test
     void aLeaderOfOthersServesNoReadBeforeItsStoreHasAllThatIsCommitted() {
         assertFalse(readBehindAStalledWrite(cluster()).isAnswered());

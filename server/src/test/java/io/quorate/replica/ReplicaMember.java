@@ -124,7 +124,7 @@ final class ReplicaMember implements Durability, Observer {
         return watches;
     }
 
-    /** Begins anew on another store, which must be empty; it is not to crash from then on. */
+    /** Restarts on another store, which must be empty. The member must not crash afterwards. */
     void startOn(Store another) {
         crash();
         this.another = Optional.of(another);
@@ -161,7 +161,7 @@ final class ReplicaMember implements Durability, Observer {
         };
     }
 
-    /** The power goes: what was not forced and not flushed is gone. */
+    /** A power cut: everything that was not fsynced or flushed is lost. */
     void crash() {
         isUp = false;
         mailbox.clear();
@@ -170,7 +170,7 @@ final class ReplicaMember implements Durability, Observer {
         states.losePower(MemoryDisk.Kept.NOTHING);
     }
 
-    /** The process ends, and what it wrote is in the system's memory still. */
+    /** The process ends, and what it wrote is still in the page cache. */
     void killProcess() {
         isUp = false;
         mailbox.clear();
@@ -179,7 +179,7 @@ final class ReplicaMember implements Durability, Observer {
         states.losePower(MemoryDisk.Kept.EVERYTHING);
     }
 
-    /** A byte in the middle of what its journal's first segment holds is another. */
+    /** Corrupts a byte in the middle of the data in its journal's first segment. */
     void loseRecord() {
         try {
             String segment = disk.list().getFirst().name();
@@ -230,7 +230,7 @@ final class ReplicaMember implements Durability, Observer {
         mailbox.add(new Arrival.Persisted(ticket));
     }
 
-    /** As many requests as may be are in flight. */
+    /** Refuses a request as if the limit of requests in flight were reached. */
     void refuse(Arrival.Request request) {
         replica.refuse(request);
     }
@@ -265,7 +265,7 @@ final class ReplicaMember implements Durability, Observer {
         if (isWhole && areInstallsHeld) steps.stick();
     }
 
-    /** From when a snapshot is found whole its states' thread does nothing. */
+    /** Pauses the disk work as soon as a received snapshot is complete. */
     void holdInstalls() {
         areInstallsHeld = true;
     }
@@ -335,7 +335,7 @@ final class ReplicaMember implements Durability, Observer {
         snapshotEvents.add(event);
     }
 
-    /** What it said of snapshots, in order. */
+    /** Its snapshot events, in order. */
     List<SnapshotEvent> snapshotEvents() {
         return snapshotEvents;
     }
@@ -362,7 +362,7 @@ final class ReplicaMember implements Durability, Observer {
         return state.clusterVersion();
     }
 
-    /** Whether it knows its state to be another than it should be. */
+    /** Whether it knows that its state is corrupt. */
     boolean isCondemned() {
         return isCondemned;
     }

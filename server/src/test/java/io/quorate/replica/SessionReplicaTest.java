@@ -71,7 +71,7 @@ final class SessionReplicaTest {
         return messages;
     }
 
-    /** The same cluster with and without the reads: not one message is more or another. */
+    /** The same cluster with and without the reads: the messages are exactly the same. */
     @Test
     void sessionReadsAtAFollowerCostNoMessage() {
         List<ReadRecord> reads = new ArrayList<>();

@@ -64,7 +64,7 @@ class SnapshotReplicaTest {
                 3, limits.with(TAIL_BYTES, snapshots(bytesPerSecond)), SnapshotReplicaTest::engine);
     }
 
-    /** A member that does not lead goes; the others write until their journals leave it behind. */
+    /** A follower stops; the others write until their journals leave it behind. */
     static ReplicaMember leaveBehind(ReplicaCluster cluster) {
         cluster.putSurely("first", "of all");
         cluster.settle();
@@ -155,7 +155,7 @@ class SnapshotReplicaTest {
         assertEquals(term, cluster.leader().status().engine().round());
     }
 
-    /** Pitfall 70: what came before a restart in the middle is not asked for again. */
+    /** Pitfall 70: data received before a restart is not requested again. */
     @Test
     void aTransferGoesOnAfterARestartOfTheReceiver() {
         ReplicaCluster cluster = cluster(20_000);
@@ -189,7 +189,7 @@ class SnapshotReplicaTest {
         cluster.run(1_000);
         ReplicaMember first = cluster.leader();
         first.crash();
-        // The one that comes is no majority with the other before it has the state: it only waits.
+        // The receiver forms no majority with the other member until it has the state, so it only waits.
         cluster.run(2_000);
         first.start();
         cluster.runUntil("an install", () -> installed(late) > 0);
@@ -198,7 +198,7 @@ class SnapshotReplicaTest {
     }
 
     /**
-     * Pitfall 68: while it is put in place, another leader's longer journal may bring entries that
+     * Pitfall 68: while it is installed, another leader's longer journal may bring entries that
      * go beyond it. They wait, since the state that they would be applied to is on its way out.
      */
     @Test
@@ -325,7 +325,7 @@ class SnapshotReplicaTest {
         assertEqualStates(cluster, "first", "a599", "then");
     }
 
-    /** Each of the three is left behind in turn, and power goes everywhere in the end. */
+    /** Each of the three is left behind in turn, and in the end all lose power. */
     @Test
     void whatWasAcknowledgedIsOnEveryMemberAfterManySnapshots() {
         ReplicaCluster cluster = cluster(10_000_000);

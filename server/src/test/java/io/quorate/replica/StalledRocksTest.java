@@ -45,7 +45,7 @@ final class StalledRocksTest {
         }
     }
 
-    /** Ends whoever else leads until the wanted one does. */
+    /** Stops other leaders until the wanted member leads. */
     private static boolean leads(ReplicaCluster cluster, ReplicaMember wanted) {
         ReplicaMember leader = cluster.leader();
         if (leader == wanted) return true;

@@ -17,7 +17,7 @@ import java.util.List;
 
 final class StateWorkTest {
 
-    /** A flush costs some files and forces, however little it writes. */
+    /** A flush costs some files and fsyncs, however little it writes. */
     @Test
     void aStoreThatHasFlushedAnEntryByItselfIsNotFlushedForItAgain() throws IOException {
         var states = new MemoryStates(1);

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One script under both engines, each with faults of its own, gives the same answers and rows. The
- * script's writes are numbered, and repeated until they are answered, so a write of unknown outcome
+ * One script under both engines, each with faults of its own, gives the same responses and rows. The
+ * script's writes are numbered, and repeated until they get a response, so a write of unknown outcome
  * may turn up beside its repetition.
  */
 @Tag("slow")
@@ -87,7 +87,7 @@ class TwinsTest {
                             });
         }
 
-        /** The answers, and then the rows of every member. */
+        /** The responses, and then the rows of every member. */
         List<Object> play(List<Command> script) {
             var register = new Command.RegisterClient(600_000_000_000L, Command.Order.BY_SEQUENCE);
             long client = ((Outcome.Registered) surely(register)).client();

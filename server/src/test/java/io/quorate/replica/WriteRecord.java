@@ -6,7 +6,7 @@ import io.quorate.core.command.Outcome;
 
 import java.util.Optional;
 
-/** What became of a write: answered once, or never. */
+/** Records the result of a write: completed at most once. */
 final class WriteRecord implements WriteAnswer {
 
     private Optional<Outcome> outcome = Optional.empty();
@@ -21,7 +21,7 @@ final class WriteRecord implements WriteAnswer {
         revision = standing.revision();
     }
 
-    /** Where the state stood by the receipt. */
+    /** The state's revision in the response. */
     long revision() {
         return revision;
     }
@@ -32,7 +32,7 @@ final class WriteRecord implements WriteAnswer {
         failure = Optional.of(answer);
     }
 
-    /** It is to take effect behind another, or not at all. */
+    /** It must take effect after another write, or not at all. */
     WriteRecord behind(WriteRecord other) {
         before = Optional.of(other);
         return this;

@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares every answer with the one true history, as it comes. Each answer names the revision that
- * it shows, so this is exact: the revisions are one total order, an answer agrees with the history
- * at its revision, and no linearizable operation shows less than what had been answered before it
- * began. That together is linearizability.
+ * Checks linearizability: compares every response with the committed history as it arrives. Each response names its revision, so the check is exact. The revisions are a total order, a response agrees with the history at its revision, and no linearizable operation sees less than was acknowledged before it began.
  */
 final class Answers implements TrueListener {
 
@@ -27,8 +24,8 @@ final class Answers implements TrueListener {
     private int first;
 
     /**
-     * @param recording is told what the callers see, for another opinion
-     * @param slowest rate that a node's clock may have, of the true one
+     * @param recording is told what the callers see, for an independent check
+     * @param slowest the lowest rate that a node's clock may have, relative to true time
      */
     Answers(Counts counts, Recording recording, double slowest) {
         this.counts = counts;
@@ -174,7 +171,7 @@ final class Answers implements TrueListener {
         if (isWrite(operation)) counts.saw(Situation.WRITE_NOT_DONE);
     }
 
-    /** The caller was told that nobody knows. */
+    /** The caller was told that the outcome is unknown. */
     void unknown(Operation operation) {
         operation.fate = Operation.Fate.UNKNOWN;
         recording.unknown(operation);
@@ -196,7 +193,7 @@ final class Answers implements TrueListener {
         };
     }
 
-    /** The caller has its answer. */
+    /** The caller has its response. */
     void done(long now, Operation operation, Operation.Reply reply) {
         nowNanos = now;
         operation.fate = Operation.Fate.DONE;
@@ -250,7 +247,7 @@ final class Answers implements TrueListener {
         if (writer >= first) session.shown(operation(writer));
     }
 
-    /** What it was done to is not in the answer: only who has the whole history can tell. */
+    /** The response does not show the earlier state, so only the model can check it. */
     private static void requireTrue(Operation operation, Operation.Reply reply) {
         InvariantViolation.require(
                 operation.cameTo.equals(Optional.of(reply)),
@@ -351,8 +348,7 @@ final class Answers implements TrueListener {
     }
 
     /**
-     * Everything has settled: what became of the writes whose outcome nobody knew, and what others
-     * say of all that was seen.
+     * Runs the external checkers, and counts what became of the writes with an unknown outcome. The run must have settled.
      */
     void settled() {
         recording.requireRight();

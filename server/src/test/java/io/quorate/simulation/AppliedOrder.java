@@ -9,9 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /**
- * The order in which each node applies what sessions wrote, by which operation it is and not by
- * revisions: none before those that its session had made or been shown when it began (monotonic
- * writes, writes follow reads), and those of an ordered client by their sequences.
+ * Checks the order in which each node applies the writes of sessions, by operation and not by revision. A write must follow those that its session had made or seen when it began (monotonic writes, writes follow reads). The writes of an ordered client must follow their sequence numbers.
  */
 final class AppliedOrder {
 

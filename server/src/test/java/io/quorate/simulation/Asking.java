@@ -20,7 +20,7 @@ import io.quorate.replica.WriteAnswer;
 
 import java.util.List;
 
-/** An operation as a node is asked for it. */
+/** Translates an operation into a request to a node, and the response back. */
 record Asking(Operation operation) implements Question<Operation.Reply> {
 
     private static final int RANGE_KEYS_MAX = 1_000;

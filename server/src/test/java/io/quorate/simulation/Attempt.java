@@ -6,13 +6,13 @@ import io.quorate.client.core.Sent;
 import java.util.function.Consumer;
 
 /**
- * One sending of a question to one node: from the connection to the answer, or to its end without.
+ * One attempt to send a request to one node, from the connection to the response or the failure.
  *
- * @param <T> what the question is answered with
+ * @param <T> the type of the response
  */
 final class Attempt<T> implements SimulatedHost.Caller {
 
-    /** Whom the attempt tells how it ended. */
+    /** Is notified of how the attempt ended. */
     interface Owner<T> {
 
         /** The node has answered. */

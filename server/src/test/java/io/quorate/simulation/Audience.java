@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import java.lang.reflect.Proxy;
 
-/** Those who learn what {@link TrueState} does. */
+/** The listeners that are notified of what {@link TrueState} does. */
 record Audience(TrueListener writes, TrueClients.Listener numbered, TrueLeases.Listener leased) {
 
     /** For commands whose callers belong to an earlier run. */

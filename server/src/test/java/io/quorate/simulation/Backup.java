@@ -36,7 +36,7 @@ import java.util.TreeMap;
 record Backup(
         Bytes file, long edition, Map<GroupId, Long> indexes, Map<GroupId, BitSet> ringWrites) {
 
-    /** Empty if a node that is asked has no sound state, or a run with groups has none now. */
+    /** Empty if a node that is asked has no healthy state, or a run with groups has none now. */
     static Optional<Backup> of(Groups groups, Cluster cluster, SplittableRandom random) {
         try {
             return save(groups, cluster, random);

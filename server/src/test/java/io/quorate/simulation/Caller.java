@@ -7,12 +7,11 @@ import io.quorate.client.core.Outcome;
 import java.util.Optional;
 
 /**
- * One who makes calls, one at a time, by the rules of the Java client. Whose client is registered
- * has its writes numbered.
+ * Makes calls, one at a time, by the rules of the Java client. If its client is registered, its writes get sequence numbers.
  */
 final class Caller implements Conversation.Listener<Operation.Reply> {
 
-    /** What one that insists waits before it calls again. */
+    /** The pause before a retry. */
     private static final long PAUSE_NANOS = 5_000_000;
 
     /** Learns how an operation ended. */
@@ -54,7 +53,7 @@ final class Caller implements Conversation.Listener<Operation.Reply> {
         return number;
     }
 
-    /** Whether an operation is under way. */
+    /** Whether an operation is in progress. */
     boolean isCalling() {
         return operation.isPresent();
     }

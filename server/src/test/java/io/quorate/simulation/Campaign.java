@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Many seeds, one after the other on each of some threads. Runs share nothing, so how many threads
- * there are changes nothing but the time.
+ * Runs many seeds on several threads. Runs share nothing, so the number of threads affects only the duration.
  */
 final class Campaign {
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What keeps every group alive in a run with several. Groups follow the cluster's members late, and
+ * Limits faults so that every group stays available in a run with several groups. Groups follow the cluster's members late, and
  * by steps of their own. They survive that if at most one node at a time is lost or leaving, and
  * three voters remain.
  */

@@ -1,9 +1,7 @@
 package io.quorate.simulation;
 
 /**
- * For each (term, index) that any node ever held: the hash of the log up to there. Entries that
- * agree in both agree in all before them, or Log Matching is broken. Open addressing, since every
- * entry of a run comes by here many times.
+ * Checks Log Matching. For each (term, index) that any node ever held, it stores the hash of the log up to there. Entries with the same term and index must agree in all earlier entries. It uses open addressing, because each entry is looked up many times.
  */
 final class ChainMap {
 

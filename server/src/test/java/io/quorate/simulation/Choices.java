@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What Paxos has truly chosen, counted from the votes on the disks, whether or not a node knows it.
+ * The values that Paxos has chosen, counted from the votes on the disks, whether or not a node knows it.
  */
 final class Choices {
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * One client's connection to one node: made at need, in order, closed with the node's process.
+ * One client's connection to one node: opened on demand, ordered, and closed with the node's process.
  * While it is cut nothing arrives, and what was sent arrives late, or never if the process ends
  * first.
  */
@@ -69,7 +69,7 @@ final class ClientLink {
         cuts = 0;
     }
 
-    /** Connects: to a node that listens at once, to one that does not never, to none in silence. */
+    /** Connects. A node that is down refuses, and a cut link stays silent. */
     void connect(Runnable connected, Runnable refused) {
         world.scheduler().after(2 * delay(), () -> reached(connected, refused));
     }
@@ -107,7 +107,7 @@ final class ClientLink {
         world.scheduler().after(delay(), () -> carry(life, arrive, lost));
     }
 
-    /** Has the client's own system tell it something. */
+    /** Delivers an event from the client's operating system after a short delay. */
     void inAMoment(Runnable what) {
         world.scheduler().after(random.nextInt(100_000), what);
     }

@@ -100,7 +100,7 @@ final class Cluster {
         hosts.remove(host);
     }
 
-    /** Who has not lost what it promised. */
+    /** The nodes that have lost no durable state. */
     Set<NodeId> whole() {
         Set<NodeId> whole = new TreeSet<>();
         for (SimulatedHost host : pool) {

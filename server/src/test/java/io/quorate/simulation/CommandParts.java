@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a run's callers ask for, read off their commands. */
+/** Extracts from commands what the callers of a run requested. */
 final class CommandParts {
 
     private CommandParts() {}

@@ -9,9 +9,9 @@ import io.quorate.replica.Standing;
 import io.quorate.replica.WriteAnswer;
 
 /**
- * A command that is no operation on keys, as a node is asked for it.
+ * A request with a command that is not an operation on keys.
  *
- * @param history in which it must have come to what it is answered with
+ * @param history the model, which must have the same outcome as the response
  */
 record Commanding(Command command, TrueState history) implements Question<Outcome> {
 

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What commands came to that are no changes of keys. One may be in the log more than once, and
- * whoever asked is answered with what it came to one of these times.
+ * The outcomes of commands that do not change keys. A command may be in the log several times, and its caller gets one of these outcomes.
  */
 final class Commands {
 

@@ -5,7 +5,7 @@ import io.quorate.verify.Invocation;
 
 import java.util.Optional;
 
-/** Reads where a counter stands. */
+/** Reads the value of a counter. */
 final class CounterRead implements Counting {
 
     private final Counters counters;

@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What is done to counters, as those who count mean it: here an increment is one operation, however
- * many calls it takes. {@link Recording} has the calls. Both are judged.
+ * The history of the counters. Here an increment is one operation, however many calls it takes. {@link Recording} has the calls. Both histories are checked.
  */
 final class Counters {
 

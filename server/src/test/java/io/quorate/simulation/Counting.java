@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import java.util.Optional;
 
-/** Something that is done to a counter, by one or several calls, one after the other. */
+/** An operation on a counter, made of one or several calls, one after the other. */
 sealed interface Counting permits Increment, CounterRead {
 
     /** The first call. */

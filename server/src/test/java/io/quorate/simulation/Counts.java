@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** How often each situation was met, how long the runs were, and how many operations they had. */
+/** Coverage statistics: how often each situation occurred, how long the runs were, and how many operations they had. */
 final class Counts {
 
     private final Map<Situation, Long> situations = new EnumMap<>(Situation.class);

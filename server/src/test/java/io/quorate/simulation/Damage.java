@@ -7,7 +7,7 @@ import io.quorate.core.engine.GroupId;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Whether the bytes on a node's disk are what was written. */
+/** Tracks whether a node's disk is corrupt. */
 final class Damage {
 
     private final NodeId node;
@@ -40,7 +40,7 @@ final class Damage {
         holes.remove(group);
     }
 
-    /** Whether it is there and not mended. */
+    /** Whether it is there and not repaired. */
     boolean isThere() {
         return isUnnoticed || !holes.isEmpty();
     }

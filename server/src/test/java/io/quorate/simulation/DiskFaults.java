@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntSupplier;
 
-/** What happens to disks and stores. */
+/** Injects faults into disks and stores. */
 final class DiskFaults {
 
     private static final long MILLISECOND = 1_000_000;

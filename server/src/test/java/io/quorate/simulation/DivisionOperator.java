@@ -9,7 +9,7 @@ import io.quorate.replica.Standing;
 
 import java.util.Optional;
 
-/** Ends divisions as the manual says: it names a leader whose state is right. */
+/** Resolves a divergence of replicas as the manual says: it names a leader whose state is right. */
 final class DivisionOperator implements ChangeAnswer {
 
     private static final long PERIOD_NANOS = 2_000_000_000L;
@@ -33,7 +33,7 @@ final class DivisionOperator implements ChangeAnswer {
         groups.first().world().scheduler().after(PERIOD_NANOS, this::start);
     }
 
-    /** A leader with wrong data passes the group on, and the next look finds the next leader. */
+    /** A leader with wrong data transfers leadership, and the next check finds the next leader. */
     private void choose(SimulatedGroup group, SimulatedHost host, SimulatedReplica replica) {
         boolean isDivided = replica.state().digestVerdict() instanceof DigestVerdict.Divided;
         if (!isDivided || !replica.status().engine().leads()) return;

@@ -8,7 +8,7 @@ import io.quorate.core.vote.Quorums;
 import java.util.List;
 import java.util.Set;
 
-/** Whom a group needs in order to go on. */
+/** The quorums that a group needs to make progress. */
 interface Electorate {
 
     /** The last membership that a node holds committed. */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * How every run ends. Where any number of disks may be lost, all that are left start again, and
+ * The final phase of every run, which checks liveness and convergence. Where any number of disks may be lost, all that are left start again, and
  * whatever they still do must be right. Elsewhere, first a random majority is healed and every
  * other fault stays as it is for ever: the majority must make progress. Then all is healed: every
  * node must come to the same state, which is the history's, with every acknowledged write in it.
@@ -76,7 +76,7 @@ final class Ending {
         }
     }
 
-    /** A creation that was under way may still add a group meanwhile. */
+    /** A creation that was in progress may still add a group meanwhile. */
     private void each(Consumer<SimulatedGroup> step) {
         for (int i = 0; i < groups.all().size(); i++) step.accept(groups.all().get(i));
     }
@@ -89,7 +89,7 @@ final class Ending {
         return new RingEnding(ring, groups.first(), cluster);
     }
 
-    /** What was damaged is found, and everybody tries to go on: nobody has to, nobody may lie. */
+    /** What was corrupt is found, and everybody tries to go on: nobody has to, nobody may lie. */
     private void endRight() {
         for (SimulatedHost host : List.copyOf(cluster.hosts())) host.kill("started again");
         heal(List.copyOf(cluster.hosts()));
@@ -122,7 +122,7 @@ final class Ending {
         each(group -> settling(group).demandRest());
 
         if (world.swarm().hasGroups() && random.nextInt(RUNS_A_TURNOVER) == 0) {
-            // A change of the members may still be under way, and a node that leaves writes no
+            // A change of the members may still be in progress, and a node that leaves writes no
             // more.
             Set<NodeId> staying = members().target().voters().keySet();
             cluster.shuffled(random).stream()
@@ -201,7 +201,7 @@ final class Ending {
                 });
     }
 
-    /** As few as can decide, whatever becomes of a change of the membership that is under way. */
+    /** As few as can decide, whatever becomes of a change of the membership that is in progress. */
     private List<SimulatedHost> core() {
         List<SimulatedHost> core = new ArrayList<>();
         Set<NodeId> ids = new TreeSet<>();

@@ -12,7 +12,7 @@ import io.quorate.core.raft.RaftEngine;
 
 import java.util.random.RandomGenerator;
 
-/** Makes either engine with the same times and limits. */
+/** Creates either engine with the same times and limits. */
 public final class Engines {
 
     private Engines() {}

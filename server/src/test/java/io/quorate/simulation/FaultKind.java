@@ -2,12 +2,12 @@ package io.quorate.simulation;
 
 /**
  * The faults that a run may have, each with how likely a run has it at all and how often it then
- * comes. Every strike picks its victim anew.
+ * comes. Every injection picks its victim anew.
  */
 enum FaultKind {
     /** The process ends; the page cache survives. */
     KILL(0.6, 300, 4_000),
-    /** The node's power goes: what was not forced may be lost or torn. */
+    /** The node's power goes: what was not synced may be lost or torn. */
     POWER_LOSS(0.5, 300, 5_000),
     /** The process ends between two effects of a turn. */
     CRASH_IN_TURN(0.5, 400, 5_000),
@@ -21,7 +21,7 @@ enum FaultKind {
     ISOLATE(0.6, 300, 3_000),
     /** The cluster falls into two parts. */
     HALVE(0.5, 300, 3_000),
-    /** A node does not hear, or is not heard. */
+    /** A node's links fail in one direction. */
     ONE_WAY(0.5, 300, 3_000),
     /** Some links alone are cut. */
     PARTIAL(0.5, 300, 3_000),
@@ -33,17 +33,17 @@ enum FaultKind {
     RESET(0.5, 200, 3_000),
     /** Messages are lost, repeated, late and out of order for a while. */
     TURBULENCE(0.5, 500, 4_000),
-    /** A node is not heard, and hears late. */
+    /** A node's outgoing messages are lost, and its incoming ones are late. */
     LATE_ANSWERS(0.1, 500, 4_000),
     /** A client does not reach some node. */
     CUT_CLIENT_OFF(0.4, 300, 3_000),
-    /** Forces take long. */
+    /** Fsyncs are slow. */
     SLOW_DISK(0.4, 400, 4_000),
     /** No call to the disk returns for a while, or for good outside the healed majority. */
     STALL_DISK(0.4, 500, 5_000),
-    /** A write or a force fails, and the process with it. */
+    /** A write or an fsync fails, and the process with it. */
     DISK_ERROR(0.3, 800, 6_000),
-    /** There is no room for another segment. */
+    /** There is no space for another segment. */
     DISK_FULL(0.3, 800, 6_000),
     /** Bytes on the disk change, move, or become again what they were. */
     DAMAGE(0.3, 1_000, 6_000),
@@ -65,7 +65,7 @@ enum FaultKind {
     SHORT_LEADERSHIPS(0.2, 500, 3_000),
     /** An operator adds, removes, replaces or promotes members. */
     CHANGE_MEMBERS(0.5, 150, 2_000),
-    /** An operator hands leadership over. */
+    /** An operator transfers leadership. */
     HAND_OVER(0.4, 200, 3_000);
 
     private static final long MILLISECOND = 1_000_000;
@@ -85,12 +85,12 @@ enum FaultKind {
         return likelihood;
     }
 
-    /** The shortest mean time between two strikes. */
+    /** The shortest mean time between two injections. */
     long fastestNanos() {
         return fastestMillis * MILLISECOND;
     }
 
-    /** The longest mean time between two strikes. */
+    /** The longest mean time between two injections. */
     long slowestNanos() {
         return slowestMillis * MILLISECOND;
     }

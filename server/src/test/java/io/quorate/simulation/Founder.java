@@ -18,7 +18,7 @@ import io.quorate.core.placement.Zones;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Makes and ends groups and rings while the faults last, and sends clients to most of them. */
+/** Creates and deletes groups and rings while the faults last, and sends clients to most of them. */
 final class Founder {
 
     private static final long LOOK_MEAN_NANOS = 150_000_000;

@@ -1,7 +1,7 @@
 package io.quorate.simulation;
 
 /**
- * When faults take themselves back. Each has its own end while the faults last; once they are over
+ * Schedules the healing of faults. Each has its own end while the faults last; once they are over
  * nothing more changes by itself, and the {@link Ending} decides what is healed.
  */
 final class Healing {

@@ -23,8 +23,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * One who reads the past at any node, and has some of it given up: to revisions that make sense and
- * to such as do not. Whatever he is shown must be what was, and what he is refused must be gone.
+ * Reads old revisions at any node and requests compactions, with valid and invalid revisions. Each result must match the history, and each refused revision must be gone.
  */
 final class Historian {
 

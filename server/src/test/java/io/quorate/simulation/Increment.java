@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Adds one to a counter: reads it, then puts what is one more on the condition that nobody has
- * written since. If somebody has, the answer says what, and the put is tried again on top of that.
+ * written since. If somebody has, the response says what, and the put is tried again on top of that.
  * One of unknown outcome is not: it may have counted, and must not count twice.
  */
 final class Increment implements Counting {

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Demands that once were too much, each beside what it must still find. n1 leads term 1, alone. */
+/** Checks that once raised false alarms, each beside a violation that it must still find. n1 leads term 1, alone. */
 final class InvariantsTest {
 
     private static final NodeId N1 = new NodeId("n1");

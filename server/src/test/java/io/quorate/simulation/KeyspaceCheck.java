@@ -17,8 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a node shows of keyspaces is what history makes of them at the revision to which the node
- * has come: those that there are, with their limits, what each is said to hold and what it holds.
+ * Checks a node's keyspaces against the model at the node's revision: which exist, their limits, their reported usage and their contents.
  */
 record KeyspaceCheck(NodeId node, KeyValueMachine state, TrueState history) {
 

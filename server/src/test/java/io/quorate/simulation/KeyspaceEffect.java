@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** All that one change does in keyspaces beside the default one, or nothing. */
+/** The atomic effect of one change on the keyspaces other than the default one. */
 final class KeyspaceEffect {
 
     /** A key is put, or deleted. */

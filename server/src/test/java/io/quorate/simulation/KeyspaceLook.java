@@ -7,7 +7,7 @@ import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Standing;
 
 /**
- * A look at all keyspaces of a node.
+ * A read of all keyspaces of a node.
  *
  * @param history whose keyspaces it must show
  */

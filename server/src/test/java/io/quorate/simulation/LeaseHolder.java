@@ -9,8 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One who has a lease granted, for others to put keys under; keeps it, or does not; revokes it, or
- * lets it end; and has another granted.
+ * Requests a lease for others to put keys under. It may keep the lease alive, revoke it or let it expire, and then requests another.
  */
 final class LeaseHolder implements Participant {
 

@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The leases of a run: which of them callers hear of, to put keys under, and until when those who
- * were answered may count on theirs. That is from the moment at which they asked on, for as long as
- * they were told, by the fastest clock that a node may have.
+ * The leases of a run: which ones callers can put keys under, and the earliest time at which each may expire. That is the time of the request plus the granted TTL, by the fastest clock that a node may have.
  */
 final class Leases implements TrueLeases.Listener {
 

@@ -9,7 +9,7 @@ import io.quorate.core.raft.RaftMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** What a message promises to its receiver survives a crash of its sender from then on. */
+/** Checks that whatever a message promises to its receiver is durable when the message is sent. */
 final class Leaving {
 
     private final List<SeenServer> nodes;
@@ -60,7 +60,7 @@ final class Leaving {
         if (voter.log.durableLast().term() >= term) return;
         for (SeenServer candidate : nodes) {
             if (!candidate.id.equals(to) || candidate.term != term) continue;
-            // Its journal lost records since it asked: it counts no votes until it is mended.
+            // Its journal lost records since it asked: it counts no votes until it is repaired.
             if (candidate.log.isMending()) continue;
             InvariantViolation.require(
                     candidate.log.last().compareTo(voter.log.durableLast()) >= 0,

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The one true history: what was committed at each index, and what a store is that has applied it.
+ * The committed history: the entry at each index, and the state of a store that has applied it.
  * Whatever any node commits, applies or answers is compared with it.
  */
 final class Ledger {

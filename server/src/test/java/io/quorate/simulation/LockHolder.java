@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * One who takes a lock, writes behind its fence, and gives it up, or goes away with it. A lock that
- * another holds is taken from him now and then, as the end of a lease would: he is not told, and
- * writes on. Who learns that it is so may not believe it at once.
+ * Takes a lock, writes behind its fence, and releases or abandons it. Sometimes it breaks another holder's lock, as a lease expiry would. That holder is not notified and keeps writing, and may do so for a while even after it finds out.
  */
 final class LockHolder implements Participant, Caller.Listener {
 

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntSupplier;
 
-/** Has each fault of the run strike at times of its own, until the faults end. */
+/** Injects each fault of the run on its own schedule, until the faults end. */
 final class Nemesis {
 
     private final World world;

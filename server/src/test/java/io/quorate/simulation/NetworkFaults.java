@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What happens to links. Every cut is healed on its own, some break the connection too. */
+/** Injects network faults, such as partitions. Every cut is healed on its own, some break the connection too. */
 final class NetworkFaults {
 
     private static final long MILLISECOND = 1_000_000;

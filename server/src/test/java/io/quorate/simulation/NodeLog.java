@@ -160,7 +160,7 @@ final class NodeLog {
         return new LogId(durable.terms[dense(durable.last)], durable.last);
     }
 
-    /** How many persists the disk owes an answer for. */
+    /** How many persists the disk owes a response for. */
     int pending() {
         return pending.size();
     }

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.Event;
 
-/** What an engine tells an operator, as situations that a run was in. */
+/** Counts an engine's events as covered situations. */
 final class Notes {
 
     private Notes() {}

@@ -4,7 +4,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 
 /**
- * How a registered client numbers a write, however often it sends it.
+ * The client id and sequence number of a write, which stay the same in every retry.
  *
  * @param by whose write it is
  * @param client its id by then

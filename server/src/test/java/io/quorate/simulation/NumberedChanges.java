@@ -5,7 +5,7 @@ import io.quorate.core.command.Objection;
 
 import java.util.TreeMap;
 
-/** What registered clients asked for, and what became of it in the one true history. */
+/** The writes of registered clients, and their outcomes in the committed history. */
 final class NumberedChanges implements TrueClients.Listener {
 
     private record Name(long client, long sequence) implements Comparable<Name> {

@@ -9,7 +9,7 @@ import io.quorate.core.engine.Input;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** An engine whose inputs and effects somebody watches, before they are done. */
+/** An engine whose inputs and effects are observed before they are carried out. */
 final class ObservedEngine implements Engine {
 
     private final Engine engine;

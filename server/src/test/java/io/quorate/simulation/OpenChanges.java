@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Changes of the membership that were asked for and not answered: they stand in no log yet, and may
- * any moment. Disks are lost only as far as these could be survived too.
+ * Membership changes that were requested and have no response yet. They are in no log yet, but may be at any moment. Disks are lost only as far as these could be survived too.
  */
 final class OpenChanges {
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One thing that a caller wants, and what became of it. */
+/** One operation of a caller, and its outcome. */
 final class Operation {
 
     /** How fresh a read is to be. */

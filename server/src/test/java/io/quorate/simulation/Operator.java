@@ -24,9 +24,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whoever runs the cluster: sets nodes up and adds them, removes members and turns them off or
- * forgets to, replaces those that are lost, promotes learners, and hands leadership over; at times
- * that suit nobody.
+ * The cluster's operator: sets nodes up and adds them, removes members and turns them off or
+ * forgets to, replaces those that are lost, promotes learners, and transfers leadership, all at random times.
  */
 final class Operator {
 

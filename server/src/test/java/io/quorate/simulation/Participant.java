@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-/** Whoever asks for something in a run, until it is told to stop. */
+/** A workload, which sends requests until it is stopped. */
 interface Participant {
 
     void begin();
@@ -8,6 +8,6 @@ interface Participant {
     /** It begins nothing more. */
     void stop();
 
-    /** Whether nothing that it asked for is under way. */
+    /** Whether nothing that it asked for is in progress. */
     boolean isIdle();
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets a run go on until something is true of a group, or the group has ended. Fails if that takes
+ * Runs the simulation until a condition holds for a group, or the group has ended. Fails if that takes
  * too long.
  */
 record Patience(SimulatedGroup group, Cluster cluster) {

@@ -25,7 +25,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 /**
- * The rules of Paxos: what nodes say and learn is held against their disks, and the {@link
+ * The invariants of Paxos: what nodes send and learn is checked against their disks, and the {@link
  * Choices}.
  */
 final class PaxosProtocol implements Protocol, Electorate {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * What a seed says about one run.
+ * The plan of one run, derived from its seed.
  *
  * @param engine that of group 1. Under Paxos, the other groups have either engine
  * @param backupAtOperation when the operator takes a backup, to restore it after the run

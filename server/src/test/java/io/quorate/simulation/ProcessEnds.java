@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-/** The process ends here, in the middle of what it does. Nothing in production catches it. */
+/** Thrown to crash a simulated process in the middle of its work. Nothing in production catches it. */
 final class ProcessEnds extends Error {
 
     private static final long serialVersionUID = 1L;

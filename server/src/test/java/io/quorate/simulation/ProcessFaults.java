@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import java.util.SplittableRandom;
 
-/** What happens to processes, their power and their clocks. */
+/** Injects crashes, power losses, pauses and clock faults. */
 final class ProcessFaults {
 
     private static final long MILLISECOND = 1_000_000;

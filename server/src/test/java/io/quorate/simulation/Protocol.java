@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The rules of one engine, checked from outside. {@link Invariants} tells it what each node does.
+ * The invariants of one engine, checked from outside. {@link Invariants} tells it what each node does.
  */
 interface Protocol {
 

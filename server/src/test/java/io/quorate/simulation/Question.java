@@ -3,12 +3,12 @@ package io.quorate.simulation;
 import io.quorate.replica.Arrival;
 
 /**
- * What a client asks of a node.
+ * A client's request to a node.
  *
- * @param <T> what it is answered with
+ * @param <T> the type of the response
  */
 interface Question<T> {
 
-    /** As the node gets it: the answer goes to the attempt. */
+    /** As the node gets it: the response goes to the attempt. */
     Arrival.Request request(Attempt<T> attempt);
 }

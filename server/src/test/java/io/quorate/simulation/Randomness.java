@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import java.util.SplittableRandom;
 
 /**
- * What a seed says: one generator for each component, so that a draw more in one of them leaves the
+ * The random generators of a seed, one for each component, so that an extra draw in one of them leaves the
  * others' draws as they are.
  */
 final class Randomness {

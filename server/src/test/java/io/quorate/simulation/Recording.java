@@ -32,8 +32,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * What the callers of a run see, taken down from outside and judged by the public checkers, which
- * know nothing of the one true history: neither they nor {@link Answers} have to be believed alone.
+ * Records the history that the callers see, and runs the public checkers on it. They know nothing of the committed history, so they and {@link Answers} check each other.
  * A value is known by the operation that wrote it.
  */
 final class Recording {
@@ -135,7 +134,7 @@ final class Recording {
         merges.add(new Merge(into, from, recorder.mark()));
     }
 
-    /** The caller has its answer. */
+    /** The caller has its response. */
     void done(Operation operation, Operation.Reply reply) {
         ended(operation, new Outcome.Ok(response(operation.wish, reply), revision(reply)));
     }

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * A client process that has its writes done exactly once: it registers, numbers the writes of all
- * its callers, and says that it is there, by the library's own rules. Now and then it falls silent,
- * or has itself forgotten, whatever is under way, and registers anew.
+ * A client process with exactly-once writes: it registers, numbers the writes of all
+ * its callers, and sends keep-alives, by the library's own rules. Now and then it falls silent,
+ * or unregisters even with writes in flight, and registers again.
  */
 final class Registrant implements Participant {
 
@@ -103,7 +103,7 @@ final class Registrant implements Participant {
                 });
     }
 
-    /** What is under way meanwhile may be done before that, or not at all. */
+    /** What is in progress meanwhile may be done before that, or not at all. */
     private void forget(Place left) {
         if (isStopped || !isIn(left)) return;
         requests.ask(
@@ -147,7 +147,7 @@ final class Registrant implements Participant {
     /**
      * Whether a write that failed is sent again, under the same sequence, by another call. Of an
      * ordered client it must be, since no later write is done before; until the client leaves its
-     * place to whatever becomes of it, and all that was under way there with it.
+     * place to whatever becomes of it, and all that was in progress there with it.
      */
     boolean insists(Numbered write, Failure failure) {
         InvariantViolation.require(

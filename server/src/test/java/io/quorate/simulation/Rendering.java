@@ -9,7 +9,7 @@ import io.quorate.core.raft.RaftMessage;
 
 import java.util.List;
 
-/** What happened, in words short enough to be read by the hundred. */
+/** Formats events as short lines for a trace. */
 final class Rendering {
 
     private Rendering() {}

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/** Runs one seed to be read: tells its last events, and all of them to a file if one is named. */
+/** Replays one seed for debugging: prints its last events, and writes all of them to a file if one is named. */
 final class Replay {
 
     /** How many events are told. */

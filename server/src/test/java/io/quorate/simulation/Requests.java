@@ -7,7 +7,7 @@ import io.quorate.core.command.Outcome;
 
 import java.util.function.Consumer;
 
-/** What one participant asks for beside operations on keys, and how much of it is under way. */
+/** Sends one participant's commands other than operations on keys, and counts those in flight. */
 final class Requests {
 
     private final SimulatedClient client;

@@ -147,7 +147,7 @@ final class Returner implements Participant {
         caller.call(new Operation.Wish.Behind(lock, created, put), Optional.empty(), TIMEOUT_NANOS);
     }
 
-    /** {@link Answers} has already compared the answer with the true history. */
+    /** {@link Answers} has already compared the response with the true history. */
     private void fenced(Operation write, Optional<Operation.Reply> reply) {
         if (reply.isPresent()) world.saw(Situation.SAVED_FENCE_HELD);
         for (Objection why : write.refusals) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** What one ring must come to when the faults are over. */
+/** Checks that one ring makes progress and converges when the faults are over. */
 final class RingEnding {
 
     /** Twice the time after which a ring that has its data gives up a silent holder by itself. */

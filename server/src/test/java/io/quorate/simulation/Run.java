@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The life of one cluster and its clients, by virtual time. */
+/** One run of a cluster and its clients, in virtual time. */
 final class Run {
 
     /**

@@ -3,7 +3,7 @@ package io.quorate.simulation;
 import java.util.Arrays;
 
 /**
- * Virtual time: what is to happen, by time, and at one time in the order in which it was asked for.
+ * The event queue of virtual time. Events run by time, and at equal times in the order in which they were scheduled.
  * A binary heap over arrays, since it holds every event of a run.
  */
 public final class Scheduler {

@@ -1,6 +1,6 @@
 package io.quorate.simulation;
 
-/** A seed in whose run something did not hold that must. */
+/** Thrown when the run of a seed violates an invariant. */
 public final class SeedFailed extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.core.NodeId;
 
-/** What one node was seen to be when its last turn ended. */
+/** The observed state of one node when its last turn ended. */
 abstract class Seen {
 
     final NodeId id;
@@ -14,7 +14,7 @@ abstract class Seen {
     /** Up to here the state machine had applied the log; what was given to it may be more. */
     long appliedInState;
 
-    /** The ticket of the reads that came in the turn that is under way; 0 for none. */
+    /** The ticket of the reads that came in the turn that is in progress; 0 for none. */
     long readsOfTurn;
 
     Seen(NodeId id) {

@@ -5,7 +5,7 @@ import io.quorate.core.raft.RaftConfig.ReadLease;
 
 import java.util.SplittableRandom;
 
-/** What a node is started with. */
+/** The settings with which a node starts. */
 final class Settings {
 
     private Settings() {}

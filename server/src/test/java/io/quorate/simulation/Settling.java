@@ -29,7 +29,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** What one group must come to when the faults are over. */
+/** Checks that one group makes progress and converges when the faults are over. */
 final class Settling {
 
     /** Within this a healed majority acknowledges a new write. */
@@ -263,7 +263,7 @@ final class Settling {
         if (appliedIndex == world.ledger().applied()) requireTables(host);
     }
 
-    /** Who has come as far as anybody has the clients and the leases of the one true history. */
+    /** Who has come as far as anybody has the clients and the leases of the committed history. */
     private void requireTables(SimulatedHost host) {
         Store store = replica(host).store();
         TrueState state = world.ledger().state();

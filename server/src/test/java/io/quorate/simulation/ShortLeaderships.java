@@ -3,8 +3,8 @@ package io.quorate.simulation;
 import java.util.SplittableRandom;
 
 /**
- * For a while, whoever comes to lead is gone before it gets far: with some entries of earlier terms
- * handed on and none of its own (Figure 8 of the Raft paper), or as its lease has just begun.
+ * For a while, each new leader fails soon after its election: with some entries of earlier terms
+ * replicated and none of its own (Figure 8 of the Raft paper), or as its lease has just begun.
  */
 final class ShortLeaderships {
 

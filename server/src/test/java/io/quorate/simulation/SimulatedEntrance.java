@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which peers a process takes, and whether they take it: what links and handshakes do on a real
+ * Decides which peers a process accepts, and whether they accept it: what links and handshakes do on a real
  * node.
  */
 final class SimulatedEntrance {

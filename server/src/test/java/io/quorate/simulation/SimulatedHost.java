@@ -37,7 +37,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
     /** No fuse is lit. */
     private static final int NEVER = -1;
 
-    /** Whoever waits for an answer of this node's processes. */
+    /** Whoever waits for a response of this node's processes. */
     interface Caller {
 
         /** The process ended, and its system closes the connection. */
@@ -135,12 +135,12 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         return life > 0;
     }
 
-    /** Whether this node cannot be counted on: its disk is gone, or damaged and not mended yet. */
+    /** Whether this node cannot be counted on: its disk is gone, or corrupt and not repaired yet. */
     boolean isLost() {
         return isGone() || damage.isThere() || storage.isRotten();
     }
 
-    /** Whether this node will not come back: its disk is gone, or refused as damaged. */
+    /** Whether this node will not come back: its disk is gone, or refused as corrupt. */
     boolean isGone() {
         return isLost;
     }
@@ -223,7 +223,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         hangUp();
     }
 
-    /** The power goes; of what was not forced, anything may be left. Nobody is told. */
+    /** The power goes; of what was not synced, anything may be left. Nobody is told. */
     void losePower(String why) {
         if (process.isPresent()) ended(why, true);
     }
@@ -444,7 +444,7 @@ final class SimulatedHost implements SimulatedNetwork.Receiver {
         ask(group, new Arrival.Write(CommandCodec.encode(command), answer));
     }
 
-    /** A caller has its answer, or waits no more. */
+    /** A caller has its response, or waits no more. */
     void forget(Caller caller) {
         callers.remove(caller);
     }

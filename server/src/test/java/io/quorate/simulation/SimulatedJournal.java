@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * The journal's thread as an actor: it does the same {@link JournalWork} in the same order as
- * {@code JournalThread}, but a force and a read return later, with any event in between. A second
+ * {@code JournalThread}, but an fsync and a read return later, with any event in between. A second
  * actor prepares segments ahead, and tries again while the disk is full.
  */
 final class SimulatedJournal implements Durability, JournalAnswers {
@@ -68,7 +68,7 @@ final class SimulatedJournal implements Durability, JournalAnswers {
     /** What was posted, in order, and was not taken yet. */
     private final ArrayDeque<Post> arrivals = new ArrayDeque<>();
 
-    /** Whether a turn is under way, or is to come. */
+    /** Whether a turn is in progress, or is to come. */
     private boolean isBusy;
 
     /** Whether something came since the last turn began. */

@@ -29,7 +29,7 @@ final class SimulatedNetwork {
         int life();
     }
 
-    /** How long an introduction and its answer are on their way. */
+    /** How long an introduction and its response are on their way. */
     private static final long GREETING_NANOS = 300_000;
 
     private final Swarm swarm;

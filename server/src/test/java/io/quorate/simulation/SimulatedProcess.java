@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * One life of a node: the production residents and journal, driven as {@code NodeLoop} and {@code
+ * One incarnation of a node: the production replicas and journal, driven as {@code NodeLoop} and {@code
  * JournalThread} drive them. What outlives it is the {@link SimulatedHost}'s.
  */
 final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes, Outbox {
@@ -79,7 +79,7 @@ final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes, Outbox
         actor.wake();
     }
 
-    /** The process is no more: nothing that it has under way comes to anything. */
+    /** The process is no more: nothing that it has in progress comes to anything. */
     void end() {
         isAlive = false;
     }

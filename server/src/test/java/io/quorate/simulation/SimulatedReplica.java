@@ -34,7 +34,7 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 
 /**
- * One group in one life of a node: the production replica, engine and state machine, with the
+ * One group in one incarnation of a node: the production replica, engine and state machine, with the
  * checks of the group on all their ports.
  */
 final class SimulatedReplica implements Resident, Arrivals, Durability, Outbox, Observer {

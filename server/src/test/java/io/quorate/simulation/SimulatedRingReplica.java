@@ -24,7 +24,7 @@ import io.quorate.replica.snapshot.StateShelf;
 
 import java.util.Queue;
 
-/** One ring in one life of a node: the production resident, with the checks on all its ports. */
+/** One ring in one incarnation of a node: the production replica, with the checks on all its ports. */
 final class SimulatedRingReplica implements Resident, Durability, Outbox {
 
     private final SimulatedProcess process;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
- * The thread of a node's states as an actor: one piece of work after the other, each takes its
+ * The worker thread for a node's state directories, as an actor: one piece of work after the other, each takes its
  * time, and any event may come in between.
  */
 final class SimulatedShelf implements StateWork.Place {

@@ -83,7 +83,7 @@ final class SimulatedStates {
         return wasRotten;
     }
 
-    /** Whether the store is rotten that is in use, or was last. */
+    /** Whether the store is corrupt that is in use, or was last. */
     boolean isRotten() {
         live.ifPresent(shelf -> isRotten = isRotten(shelf.live()));
         return isRotten;

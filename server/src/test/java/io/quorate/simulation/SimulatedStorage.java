@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** A node's disk with the journal and the states on it, and how good it is at the moment. */
+/** A node's disk with the journal and the states on it, and its current faults. */
 final class SimulatedStorage {
 
     /** The longest that a force takes on a disk that does not hang. */
@@ -77,7 +77,7 @@ final class SimulatedStorage {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** Whether the store of any group is rotten. */
+    /** Whether the store of any group is corrupt. */
     boolean isRotten() {
         return states.values().stream().anyMatch(SimulatedStates::isRotten);
     }
@@ -127,7 +127,7 @@ final class SimulatedStorage {
         return Math.min(usual, FORCE_NANOS_MAX);
     }
 
-    /** The power goes; of what was not forced, anything may be left. */
+    /** The power goes; of what was not synced, anything may be left. */
     void losePower() {
         MemoryDisk.Kept[] all = MemoryDisk.Kept.values();
         MemoryDisk.Kept kept = all[random.nextInt(all.length)];

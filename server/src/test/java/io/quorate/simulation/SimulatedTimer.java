@@ -4,7 +4,7 @@ import io.quorate.core.InvariantViolation;
 
 import java.util.SplittableRandom;
 
-/** The one timer of a loop. It rings only when the loop has asked for it, and a little late. */
+/** The one timer of a loop. It fires only when the loop has asked for it, and a little late. */
 final class SimulatedTimer {
 
     /** No work of a run takes this many turns without a break. */

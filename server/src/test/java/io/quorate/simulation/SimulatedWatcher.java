@@ -27,9 +27,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * One who watches some keys for the whole of a run, by the library's own {@link WatchMachine}, at
- * whatever pace he has, and now and then begins again behind what he was shown last; what he was
- * shown is taken down for the public checker.
+ * Watches some keys for the whole of a run, by the library's own {@link WatchMachine}, at its own pace. Sometimes it restarts after the last event that it received. Its events are recorded for the public checker.
  */
 final class SimulatedWatcher implements WatchAttempt.Owner {
 

@@ -5,7 +5,7 @@ import io.quorate.core.engine.EngineKind;
 import java.util.Optional;
 
 /**
- * What a run can come into. A campaign counts them; each that is {@link #isWanted wanted} must have
+ * The coverage points: situations that can occur in a run. A campaign counts them; each that is {@link #isWanted wanted} must have
  * been met at least once in a large one, or the faults do not reach what they are meant to.
  */
 enum Situation {

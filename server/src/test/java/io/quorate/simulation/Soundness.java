@@ -9,8 +9,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 
 /**
- * What one life of a node says of its state: it gives up none that is what was written, and shows
- * none that it knows to be another.
+ * Checks the corruption verdicts of one incarnation of a node: it quarantines no healthy state, and serves no state that it knows to be corrupt.
  */
 final class Soundness {
 

@@ -12,9 +12,8 @@ import io.quorate.replica.WriteAnswer;
 import java.util.SplittableRandom;
 
 /**
- * One who sends streams of commands to some node, each without waiting for the one before, as a
- * pipeline does. Whoever is told that one was not done sends it again; so none behind it may have
- * been done, whatever becomes of the node's leadership. The commands change nothing, and some of
+ * Sends streams of commands to some node, each without waiting for the one before, as a
+ * pipeline does. A client resends a command that was reported as not done. So no later command may have been done, whatever happens to the node's leadership. The commands change nothing, and some of
  * them depend on the time.
  */
 final class Streamer {
@@ -52,7 +51,7 @@ final class Streamer {
         begin();
     }
 
-    /** Commands to one life of a node. */
+    /** Commands to one incarnation of a node. */
     private final class Stream {
 
         private final SimulatedHost host;

@@ -28,8 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The ending in which all disks but one are lost. The operator chooses the survivor by the figures
- * that the manual names, and makes it the only member. It must keep what its figures promised, and
+ * The ending in which all disks but one are lost. The operator chooses the survivor by the stats that the manual names, and makes it the only member. It must keep what its stats promised, and
  * serve every keyspace.
  */
 final class Survival {
@@ -80,7 +79,7 @@ final class Survival {
         return host.replica(group.id()).map(replica -> replica.engine().status());
     }
 
-    /** The command refuses a damaged journal, an empty one, and that of a removed node. */
+    /** The command refuses a corrupt journal, an empty one, and that of a removed node. */
     private boolean canSurvive(SimulatedHost host) {
         return !host.isLost()
                 && status(host, groups.first())

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * What one run is like, drawn from its seed: how large the cluster is, how its parts are
+ * The configuration of one run, drawn from its seed: how large the cluster is, how its parts are
  * configured, what its clients want, and which faults it has how often. No run has all faults: some
  * bugs show only where another fault does not hide them (swarm testing, Groce et al. 2012).
  *
@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
  * @param lateNanosMax how late a node's timer may ring
  * @param cacheBytes of the state machine
  * @param everyNthThroughCodec of the peers' messages is encoded and decoded; 0 for none
- * @param diskLosses how many disks may be damaged or lost
+ * @param diskLosses how many disks may be corrupt or lost
  * @param clocks how far they stray, and who relies on them
  * @param meanNanos of each fault that the run has, the mean time between two strikes
  * @param watches so tight that watchers are left behind by what is recent
@@ -104,7 +104,7 @@ record Swarm(
      */
     record Disk(long forceMeanNanos, long readMeanNanos) {}
 
-    /** How many disks may be damaged or lost. */
+    /** How many disks may be corrupt or lost. */
     enum DiskLosses {
         /** So few that whoever is left can decide: all must go on. */
         SURVIVABLE,
@@ -166,7 +166,7 @@ record Swarm(
         Clocks clocks = clocks(random);
         DiskLosses losses = random.nextInt(20) == 0 ? DiskLosses.UNBOUNDED : DiskLosses.SURVIVABLE;
         Map<FaultKind, Long> faults = faults(random, clocks, losses);
-        // Runs with groups are short, and only a journal of several segments can be damaged.
+        // Runs with groups are short, and only a journal of several segments can be corrupt.
         if (groups > 1) faults.computeIfPresent(FaultKind.DAMAGE, (_, mean) -> mean / 4);
         int clients = 2 + random.nextInt(groups > 1 ? 2 : 4);
         int sessions = 1 + random.nextInt(3);

@@ -20,10 +20,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * One who makes keyspaces of a few names, with small limits, and ends them; who writes to those of
- * all tenants, be they there or not, under the very keys that others write to in the default one,
- * some of them under leases, for a time, or behind the fence of a key that he put; and who looks at
- * them.
+ * Creates and deletes keyspaces with a few names and small limits, and reads them. It writes to the keyspaces of all tenants, even deleted ones, under the same keys that others use in the default keyspace. Some writes have a lease, a TTL, or the fence of a key that it put.
  */
 final class Tenant implements Participant {
 

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Everything that happens in a run, folded into one number by which two runs are compared; and told
- * as lines, when somebody listens. A run is replayed to be read, so that no run pays for it.
+ * Everything that happens in a run, folded into one number by which two runs are compared; and printed as lines if there is a listener. Only a replay prints, so other runs do not pay for it.
  */
 final class Trace {
 

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Conditional puts and transactions as a node is asked for them, and what it makes of them. */
+/** Translates conditional puts and transactions into commands, and their outcomes into replies. */
 final class Transactions {
 
     /** More than there are. */

@@ -2,7 +2,7 @@ package io.quorate.simulation;
 
 import io.quorate.replica.snapshot.SnapshotEvent;
 
-/** Which situations the talk about snapshots comes to. */
+/** Counts snapshot messages as covered situations. */
 final class Transfers {
 
     private Transfers() {}

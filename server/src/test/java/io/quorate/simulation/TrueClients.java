@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Whom the table of clients has to hold, written down a second time and more simply. */
+/** The reference model of the client table. */
 final class TrueClients {
 
     /** Learns what becomes of clients and their changes. */

@@ -15,7 +15,7 @@ import io.quorate.core.placement.Zones;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which keyspaces have homes, written down a second time and more simply: in every edition. */
+/** The reference model of the directory: the locations of the keyspaces in every version. */
 final class TrueDirectory {
 
     private final List<Home> ever = new ArrayList<>();

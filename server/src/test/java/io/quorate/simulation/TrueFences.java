@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who may write behind the fence of a lock. */
+/** The reference model of fencing: who may write behind the fence of a lock. */
 final class TrueFences {
 
     private final Map<Keys.One, Long> last = new HashMap<>();

@@ -24,8 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which keyspaces there are beside the default one, and what each holds, written down a second time
- * and more simply: at every revision, all of it.
+ * The reference model of the keyspaces other than the default one, with their full contents at every revision.
  */
 final class TrueKeyspaces {
 

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which leases there are and what hangs on them, written down a second time and more simply. No
+ * The reference model of the leases and their keys. No
  * lease of a run holds more keys than one entry may remove.
  */
 final class TrueLeases {

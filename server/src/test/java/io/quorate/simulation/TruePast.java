@@ -5,7 +5,7 @@ import io.quorate.core.command.Command;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How much of the past the committed commands leave, written down a second time. */
+/** The reference model of compaction: how much history the committed commands leave. */
 final class TruePast {
 
     private record Mark(long nanos, long revision) {}

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What replies have to say of keys, by the one true history at the revision that they name. */
+/** What replies must say about keys, according to the committed history at the revision that they name. */
 record TrueReplies(TrueState state) {
 
     void requireFound(Operation operation, Bytes key, long revision, Optional<Version> found) {

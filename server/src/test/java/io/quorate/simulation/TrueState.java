@@ -23,8 +23,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * What the committed commands make of the keys, written down a second time and more simply than the
- * state machine does. It knows what the callers of a run ask for, and nothing else.
+ * The reference model of the state machine: a second, simpler implementation of the committed commands. It knows what the callers of a run ask for, and nothing else.
  */
 final class TrueState {
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Who watches in a run: some from the beginning, some who come later. */
+/** The watchers of a run. Some start at the beginning, and some later. */
 final class Watchers {
 
     private static final int WATCHERS_MAX = 4;

@@ -7,9 +7,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * What one caller wants, one thing after the other, until it is told to stop: reads and writes of
- * keys that all share; or a list under a key of its own, which it reads and then writes longer; or
- * to count.
+ * The operations of one caller, one after the other until it is stopped: reads and writes of
+ * keys that all share; or a list under a key of its own, which it reads and then writes longer; or operations on counters.
  */
 final class Workload implements Participant, Caller.Listener {
 

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * What one caller writes to the keys that all share: one key, whatever is there; one key, if it is
+ * Generates one caller's writes to the shared keys: one key, unconditionally; one key, if it is
  * still what the caller saw last; or several at once, with reads in between.
  */
 final class Writes {
@@ -132,7 +132,7 @@ final class Writes {
                 : new Operation.Wish.Get(anyKey(), new Operation.Level.Linearizable());
     }
 
-    /** The caller got an answer: it is what the next condition will rest on. */
+    /** The caller got a response: it is what the next condition will rest on. */
     void saw(Operation.Wish wish, Operation.Reply reply) {
         switch (reply) {
             case Operation.Reply.Done(long revision) -> {

@@ -68,7 +68,7 @@ class AddressTest {
         assertTrue(why.getMessage().startsWith("'" + text + "' is not an address: "));
     }
 
-    /** Whatever is let through must not throw where channels are made: on an event loop. */
+    /** An accepted address must not throw when its channel is made, because that happens on an event loop. */
     @Test
     void whateverIsLetThroughIsDialled() {
         var random = new SplittableRandom(7);

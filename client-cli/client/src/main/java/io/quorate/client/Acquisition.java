@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Takes one lock: grants a lease, takes a place in the queue that lasts as long as the lease, and
+ * Acquires one lock: grants a lease, takes a place in the queue that lasts as long as the lease, and
  * waits until that place is the first. A lost call is repeated at the current leader, and the place
  * stays where it is. Thread-safe.
  */

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/** How sure a call must be of its keyspace's group before it leaves. */
+/** How a call is routed: how sure it must be of its keyspace's group before it is sent. */
 enum Aim {
     /**
      * The request names the keyspace, so a wrong group refuses it. It tries the remembered group,
@@ -16,6 +16,6 @@ enum Aim {
     KNOWN,
     /** The client looks the group up anew, because the request would do harm in a wrong one. */
     CONFIRMED,
-    /** As {@link #CONFIRMED}, and group 1 does not stand in if there is no such keyspace. */
+    /** As {@link #CONFIRMED}, and group 1 is not used instead if there is no such keyspace. */
     EXISTING
 }

@@ -1,8 +1,8 @@
 package io.quorate.client;
 
-/** Any result: it carries the receipt of the member that answered. */
+/** The result of any call. It carries the response header of the member that served it. */
 interface Answer {
 
-    /** The receipt. */
+    /** The response header. */
     Header header();
 }

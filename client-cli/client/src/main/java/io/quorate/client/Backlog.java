@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the bytes of a watch's updates that wait for the user's code. Thread-safe. */
+/** Flow control for a watch: counts the bytes of updates that wait for the user's code. Thread-safe. */
 final class Backlog {
 
     /** How many bytes may wait before the watch stops asking for more. */

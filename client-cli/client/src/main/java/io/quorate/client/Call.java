@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Drives one {@link CallMachine}: carries out its effects over gRPC and feeds it what happens. Its
+ * One call with its retries. It drives a {@link CallMachine}: carries out its effects over gRPC and feeds it what happens. Its
  * attempts follow one another, so it is itself the listener of the one in flight. Runs on the
  * client's event loop.
  *
@@ -92,17 +92,17 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return group.leadersHeaders(nowNanos);
     }
 
-    /** The attempt ended without an error. The input says whether there is an answer. */
+    /** The attempt ended without an error. The input says whether there is a response. */
     abstract Input ended();
 
-    /** The call is over. */
+    /** The call has ended. */
     abstract void succeeded();
 
-    /** The call is over. */
+    /** The call has ended. */
     abstract void failed(KvException why);
 
     /**
-     * Marks a call that the client makes by itself, one at a time for each thing that it keeps. The
+     * Marks a background call. The client makes it by itself, one at a time for each thing that it maintains. The
      * limit of outstanding calls neither counts nor refuses it.
      */
     final Call<Q, R> asUpkeep() {

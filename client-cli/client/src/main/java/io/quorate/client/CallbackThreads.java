@@ -30,7 +30,7 @@ final class CallbackThreads implements Executor {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile long endedBefore;
 
-    /** The client's event loop does not look after them: it ends before the last callbacks do. */
+    /** The client's event loop does not monitor them: it ends before the last callbacks do. */
     CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }

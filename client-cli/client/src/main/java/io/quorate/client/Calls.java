@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Makes the calls of a client with its options. The caller begins them. */
+/** Creates the calls of a client with its options. The caller starts them. */
 final class Calls {
 
     /** A larger request does not share a stream with others. */
@@ -50,7 +50,7 @@ final class Calls {
                         && (enrolment.isEmpty() || enrolment.get().inFirst().isPresent());
     }
 
-    /** The same for a write that replaces what an earlier answer knew. */
+    /** The same for a write that replaces what an earlier response knew. */
     Calls replacing(KeyContext seen) {
         if (seen.equals(KeyContext.NONE)) return this;
         return new Calls(core, options.replacing(seen), enrolment, pipeline);
@@ -230,7 +230,7 @@ final class Calls {
     }
 
     /**
-     * One request with one answer.
+     * One request with one response.
      *
      * @param kind decides to which member it goes, and when the client repeats it
      */
@@ -254,7 +254,7 @@ final class Calls {
         return routed(aim, Optional.empty(), maker, counting);
     }
 
-    /** A request to a given group that may be repeated, however many calls are outstanding. */
+    /** A background request to a given group that may be repeated, however many calls are outstanding. */
     <Q extends MessageLite, R, T extends Answer> Undertaking upkeep(
             MethodDescriptor<Q, R> method,
             Q request,
@@ -274,7 +274,7 @@ final class Calls {
         return routed(Aim.KNOWN, Optional.empty(), maker, counting);
     }
 
-    /** Finds the number of the keyspace's group, and has an enrolment register there. */
+    /** Finds the number of the keyspace's group, and registers the client there if registrations are given. */
     Undertaking reach(Aim aim, Optional<Enrolment> with, Completion<Integer> reached) {
         return new Routed<>(
                 core,

@@ -5,9 +5,8 @@ import io.grpc.ConnectivityState;
 import java.util.Set;
 
 /**
- * Follows the connections of a channel. Counts those that take the place of earlier ones, and logs
- * when an endpoint cannot be reached, and when it can be reached again. While no connection comes
- * about, it has the name looked up again.
+ * Monitors the connection state of a channel. Counts reconnects, and logs
+ * when an endpoint cannot be reached, and when it can be reached again. While it cannot connect, it has the host name resolved again.
  */
 final class Connections {
 

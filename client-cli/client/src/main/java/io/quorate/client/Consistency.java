@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** How fresh the answer to a read must be. A server that cannot meet the level refuses the read. */
+/** How fresh the response to a read must be. A server that cannot meet the level refuses the read. */
 public sealed interface Consistency {
 
     /** The latest value: the read sees every write acknowledged before it began. */
@@ -82,7 +82,7 @@ public sealed interface Consistency {
     }
 
     /**
-     * See {@link #session}. Of an answer: the session's token with that answer in it.
+     * See {@link #session}. Of a response: the session's token with that answer in it.
      *
      * @param guarantees those that the read asked for
      */
@@ -102,7 +102,7 @@ public sealed interface Consistency {
         }
     }
 
-    /** See {@link #bounded}. Of an answer: the staleness met, which may be none. */
+    /** See {@link #bounded}. Of a response: the staleness met, which may be none. */
     record Bounded(Duration staleness) implements Consistency {
 
         private static final Duration MIN = Duration.ofMillis(1);

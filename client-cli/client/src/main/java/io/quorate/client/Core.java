@@ -172,7 +172,7 @@ final class Core {
         return closed;
     }
 
-    /** Admits one more outstanding call, unless there are too many. */
+    /** Admits one more outstanding call, unless the client is overloaded. */
     boolean admits() {
         if (outstanding == outstandingMax) return false;
         outstanding++;

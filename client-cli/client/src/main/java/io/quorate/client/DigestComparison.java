@@ -8,7 +8,7 @@ import java.util.List;
  * @param index the index of that entry; 0 if the members have not compared their states yet
  * @param members the report of each member
  * @param verdict the result of the comparison
- * @param isSound whether the state of the member that answered is sound; if not, it serves no reads
+ * @param isSound whether the state of the member that answered is healthy; if not, it serves no reads
  */
 public record DigestComparison(
         Header header, long index, List<MemberDigest> members, Verdict verdict, boolean isSound)
@@ -18,7 +18,7 @@ public record DigestComparison(
     public enum State {
         /** The digest of its state. */
         TOLD,
-        /** Damage: it read other rows from its disk than it had written. */
+        /** Corruption: it read other rows from its disk than it had written. */
         DAMAGED,
         /** Nothing in time. */
         SILENT,
@@ -30,7 +30,7 @@ public record DigestComparison(
     public enum Verdict {
         /** No member is known to differ from another. */
         ALIKE,
-        /** Some members have damaged or differing states, which are being replaced. */
+        /** Some members have corrupt or differing states, which are being replaced. */
         UNSOUND,
         /** The states differ, and no majority agrees on one. The cluster takes no writes. */
         DIVIDED,

@@ -5,7 +5,7 @@ import io.quorate.client.core.Floors;
 
 import java.util.OptionalLong;
 
-/** The operation took effect, although its answer is an error. */
+/** The operation took effect, although its response is an error. */
 public final class DoneException extends KvException {
 
     private static final long serialVersionUID = 1L;

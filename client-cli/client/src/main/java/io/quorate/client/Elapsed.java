@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A clock that also counts the time in which the machine was suspended. On Linux, {@link
- * System#nanoTime} stands still then, so a lease that ended meanwhile would seem to be held. This
+ * System#nanoTime} stops then, so a lease that ended meanwhile would seem to be held. This
  * class compares it with a second clock, and adds the difference. Thread-safe.
  *
  * <p>Compare its times only with each other.
@@ -23,8 +23,8 @@ final class Elapsed {
     private long aheadNanos = Long.MIN_VALUE;
 
     /**
-     * @param running an exact clock that may stand still
-     * @param passing a clock that never stands still. It may be coarse, but never ahead
+     * @param running an exact clock that may stop
+     * @param passing a clock that never stops. It may be coarse, but never ahead
      */
     Elapsed(LongSupplier running, LongSupplier passing) {
         this.running = running;

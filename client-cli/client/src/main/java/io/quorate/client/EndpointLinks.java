@@ -42,7 +42,7 @@ final class EndpointLinks {
         return pipes;
     }
 
-    /** A connection with room for one more watch. */
+    /** A connection with capacity for one more watch. */
     WatchLane forWatch(long nowNanos) {
         for (WatchLane lane : lanes) {
             if (lane.hasRoom()) return lane;

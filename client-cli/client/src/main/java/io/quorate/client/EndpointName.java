@@ -9,8 +9,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Looks up the name of one endpoint for all its links. Once an address has failed, it always looks
- * anew, because the JVM's cache may still hold that address. Safe to share between threads.
+ * Looks up the name of one endpoint for all its links. Once an address has failed, it always bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
  */
 final class EndpointName implements NameLookup.Names {
 

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Looks names up so that a member that has moved is found soon. The JVM keeps the answer for a name
+ * Resolves host names past the JVM's DNS cache, so that a member that has moved is found soon. The JVM keeps the response for a name
  * for 30 seconds, and a library must not change that for its whole process. But the JVM tells upper
  * from lower case, and DNS does not (RFC 4343). So each second has its own spelling. For a name
  * with too few letters, it asks the {@linkplain SystemLookup system} instead, once a second at
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  */
 final class FreshNames implements Core.HostNames {
 
-    /** These letters give 31 other spellings, so the JVM has forgotten one when it comes again. */
+    /** These letters give 31 other spellings, so each has expired from the JVM's cache when it comes again. */
     private static final int LETTERS_MAX = 5;
 
     private static final int OTHER_SPELLINGS = (1 << LETTERS_MAX) - 1;
@@ -54,7 +54,7 @@ final class FreshNames implements Core.HostNames {
         return List.of(InetAddress.getAllByName(host));
     }
 
-    /** Falls back on the name as it was given, because some files of hosts mind the case. */
+    /** Falls back on the name as it was given, because some hosts files are case-sensitive. */
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
@@ -82,7 +82,7 @@ final class FreshNames implements Core.HostNames {
         return addresses;
     }
 
-    /** Each bit of the second turns one letter. With fewer letters, a spelling lasts longer. */
+    /** Each bit of the second flips the case of one letter. With fewer letters, a spelling lasts longer. */
     static String spelled(String host, long second) {
         char[] name = host.toCharArray();
         int bit = LETTERS_MAX;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Copies the small buffers between two flushes into one, because HTTP/2 writes several for each
+ * Coalesces the small buffers between two flushes into one, because HTTP/2 writes several for each
  * request. The server does the same, with a Netty whose classes have other names.
  *
  * <p>The promise of a write completes when the buffer with its copy was written.

@@ -84,7 +84,7 @@ final class Group {
         return headers.of(clusterId);
     }
 
-    /** The headers of a call that asks for the leader, unless members hand it on. */
+    /** The headers of a call that asks for the leader, unless members forward it. */
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
         return routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId);

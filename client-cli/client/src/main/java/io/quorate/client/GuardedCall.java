@@ -87,7 +87,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** The listener hears of it later, because it may be in the middle of a step. */
+    /** The listener is notified later, because it may be in the middle of a step. */
     private void fail(Throwable thrown) {
         Log.warn("An interceptor of gRPC calls threw, so the attempt fails", thrown);
         if (isOver.getAndSet(true)) return;

@@ -5,7 +5,7 @@ import io.quorate.client.core.Floors;
 import java.util.Optional;
 
 /**
- * The receipt of an answer: which member answered, and at which revision and level.
+ * The receipt of a response: which member answered, and at which revision and level.
  *
  * @param clusterId the cluster's identity, equal on all its members
  * @param node the id of the member that answered
@@ -38,7 +38,7 @@ public record Header(
         this(clusterId, node, term, epoch, revision, level, Groups.FIRST, Optional.empty());
     }
 
-    /** Where the answer comes from, for the floors of a session. */
+    /** Where the response comes from, for the floors of a session. */
     public Floors.Place place() {
         return new Floors.Place(clusterId, epoch, revision, group);
     }

@@ -65,7 +65,7 @@ final class HeldPlace implements WatchCall.Sink {
     }
 
     /**
-     * A watch may also end because of a compaction, or because the cluster is long out of reach.
+     * A watch may also end because of a compaction, or because the cluster is unreachable for a long time.
      */
     @Override
     public void ended(KvException why) {

@@ -10,16 +10,15 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Something that calls must know before they can leave. The client asks the cluster once for all of
- * them, and they go on in the order in which they came. Owned by the event loop.
+ * A lookup that calls wait for before they can be sent. The client asks the cluster once for all of
+ * them, and they continue in the order in which they came. Owned by the event loop.
  *
- * @param <T> the answer
+ * @param <T> the result
  */
 final class Inquiry<T> {
 
     /**
-     * A call waits so much beyond its deadline, because the question's failure says more than its
-     * own.
+     * A call waits this long beyond its deadline, because the lookup's error says more than a timeout.
      */
     private static final long GRACE_NANOS = 20_000_000L;
 
@@ -36,14 +35,14 @@ final class Inquiry<T> {
     private Optional<T> known = Optional.empty();
     private boolean isAsking;
 
-    /** About a keyspace's group. It asks again as long as that may help. */
+    /** A lookup of a keyspace's group. It retries as long as that may help. */
     Inquiry(Core core, Question<T> question) {
         this(core, question, Reason::mayPass, "the keyspace's group was not reached in time");
     }
 
     /**
-     * @param isAskedAgain whether the calls wait on after the question has failed for a reason
-     * @param overdue what a call is told whose time ends while it waits
+     * @param isAskedAgain whether the calls keep waiting after the request has failed for this reason
+     * @param overdue the message for a call that times out while it waits
      */
     Inquiry(Core core, Question<T> question, Predicate<Reason> isAskedAgain, String overdue) {
         this.isAskedAgain = isAskedAgain;
@@ -56,7 +55,7 @@ final class Inquiry<T> {
         return known;
     }
 
-    /** The answer has come, perhaps by another way. */
+    /** The result has arrived, perhaps from another source. */
     void learn(T answer) {
         while (!waiters.isEmpty()) {
             Waiter next = waiters.iterator().next();
@@ -66,12 +65,12 @@ final class Inquiry<T> {
         known = Optional.of(answer);
     }
 
-    /** Whether it has no answer, and is not after one. */
+    /** Whether it has no result, and no request is in flight. */
     boolean isIdle() {
         return known.isEmpty() && !isAsking && waiters.isEmpty();
     }
 
-    /** The answer no longer holds. */
+    /** The result is no longer valid. */
     void forget() {
         known = Optional.empty();
     }
@@ -107,7 +106,7 @@ final class Inquiry<T> {
         return waiters.stream().filter(each -> each.deadlineNanos - now < GRACE_NANOS).toList();
     }
 
-    /** A call that waits for the answer. It counts as outstanding. */
+    /** A call that waits for the result. It counts as outstanding. */
     final class Waiter implements TimerWheel.Sleeper {
 
         private final TimerWheel.Timer timer = new TimerWheel.Timer(this);

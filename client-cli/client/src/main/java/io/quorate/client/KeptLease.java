@@ -15,8 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A lease that the client renews as long as it lives and reaches the cluster. It reports when the
- * lease may have ended. It counts from the moment when the last successful request was sent, so it
+ * The keep-alive of one lease. The client renews it as long as it runs and reaches the cluster, and reports when the lease may have expired. It counts from the moment when the last successful request was sent, so it
  * never expects the lease to last longer than the cluster does. Thread-safe.
  */
 final class KeptLease {
@@ -53,7 +52,7 @@ final class KeptLease {
 
     /**
      * Grants a lease with an unused id. If a lease with the drawn id exists, it may come from an
-     * earlier attempt whose answer was lost. But it may also belong to another process: a cloned
+     * earlier attempt whose response was lost. But it may also belong to another process: a cloned
      * process draws the same ids as its twin. So the client leaves that lease alone and draws
      * another id.
      */
@@ -129,7 +128,7 @@ final class KeptLease {
         purpose = what;
     }
 
-    /** Completes when the lease may have ended, unless it was released. */
+    /** Completes when the lease may have expired, unless it was released. */
     CompletableFuture<KvException> lost() {
         return lost;
     }
@@ -183,7 +182,7 @@ final class KeptLease {
         client.heldLeases().remove(this);
         if (isReleased || lost.isDone()) return;
         Log.warn(purpose + " is lost: " + why);
-        client.metrics().leaseLost(); // before the holder hears of it
+        client.metrics().leaseLost(); // before the holder is notified
         lost.complete(lost(why));
     }
 

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The context of the last answer for each key that a session has used lately. Thread-safe. */
+/** Caches the causal context of the last response for each key that a session has used recently. Thread-safe. */
 final class KnownContexts {
 
-    /** The session's next put of a key that it has forgotten adds a sibling. */
+    /** The session's next put of a key that was evicted adds a sibling. */
     private static final int KEYS_MAX = 1_024;
 
     private record Place(String keyspace, Bytes key) {}
@@ -62,7 +62,7 @@ final class KnownContexts {
     }
 
     /**
-     * Notes the context of a call's answer before the caller gets it.
+     * Records the context of a call's response before the caller gets it.
      *
      * @param group tells on the event loop where the keyspace lives now, if the client knows that
      */

@@ -47,13 +47,13 @@ public sealed interface Kv permits KvVerbs, Session {
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl);
 
     /**
-     * Stores a value in a quorum keyspace, in place of those that an earlier answer knew.
+     * Stores a value in a quorum keyspace, in place of those that an earlier response knew.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
     PutResult put(Bytes key, Bytes value, KeyContext seen);
 
-    /** Stores a value in a quorum keyspace, in place of those that an earlier answer knew. */
+    /** Stores a value in a quorum keyspace, in place of those that an earlier response knew. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen);
 
     /**
@@ -88,14 +88,14 @@ public sealed interface Kv permits KvVerbs, Session {
     CompletableFuture<DeleteResult> deleteAsync(Bytes key);
 
     /**
-     * Removes the values of a key in a quorum keyspace that an earlier answer knew. With {@link
+     * Removes the values of a key in a quorum keyspace that an earlier response knew. With {@link
      * KeyContext#NONE} it does the same as {@link #delete(Bytes)}.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
     DeleteResult delete(Bytes key, KeyContext seen);
 
-    /** Removes the values of a key in a quorum keyspace that an earlier answer knew. */
+    /** Removes the values of a key in a quorum keyspace that an earlier response knew. */
     CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen);
 
     /**

@@ -68,9 +68,8 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
 
     /**
      * The same client, registered with the cluster so that each write takes effect exactly once.
-     * The client resends a write until it gets an answer or the timeout ends. Overlapping writes
-     * may take effect in any order. The cluster forgets a client ten minutes after it last heard
-     * from it; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with each
+     * The client resends a write until it gets a response or the timeout ends. Overlapping writes
+     * may take effect in any order. A registration expires ten minutes after the cluster last heard from the client; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with each
      * further group at its first write there.
      *
      * @throws KvException if the registration failed

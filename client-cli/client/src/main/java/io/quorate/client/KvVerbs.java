@@ -68,7 +68,7 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
         return async(future -> calls.replacing(seen).put(key, value, future));
     }
 
-    /** Stores a value in a quorum keyspace, in place of those that an earlier answer knew. */
+    /** Stores a value in a quorum keyspace, in place of those that an earlier response knew. */
     public void put(
             Bytes key, Bytes value, KeyContext seen, Completion<? super PutResult> completion) {
         begin(completion, guarded -> calls.replacing(seen).put(key, value, guarded));
@@ -208,12 +208,12 @@ abstract sealed class KvVerbs implements Kv permits KvClient {
         return Waiting.begun(future -> calls.askOne(address, method, request, reader, future));
     }
 
-    /** The number of the keyspace's group, once an enrolment has registered there. */
+    /** The number of the keyspace's group, once the client has registered there. */
     int reach(Aim aim, Optional<Enrolment> with) {
         return this.<Integer>await(future -> calls.reach(aim, with, future));
     }
 
-    /** Sends a request that may be repeated, however many calls are outstanding. */
+    /** Sends a background request that may be repeated, however many calls are outstanding. */
     <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> upkeep(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         core.execute(core::used);

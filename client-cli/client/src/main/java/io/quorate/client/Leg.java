@@ -22,8 +22,7 @@ interface Leg {
     long turn();
 
     /**
-     * This leg has failed. Returns whether the call goes on in another group. If not, the leg tells
-     * the caller.
+     * This leg has failed. Returns whether the call is rerouted to another group. If not, the leg notifies the caller.
      */
     boolean movesOn(KvException why);
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a key lives, unless it is put again.
+ * When a key expires, unless it is put again: with a lease, or after a time to live.
  *
- * @param lease the key goes with this lease; 0: with none
- * @param ttl the key goes after this time; zero: never
+ * @param lease the key expires with this lease; 0: with none
+ * @param ttl the key expires after this time; zero: never
  */
 record Life(long lease, Duration ttl) {
 

@@ -42,7 +42,7 @@ final class Link {
     /** The least time between two attempts to connect to an endpoint that refuses. */
     private static final long RECONNECT_PACE_NANOS = 10_000_000L;
 
-    /** The least time between two looks for another address of a name. */
+    /** The least time between two DNS lookups of a name. */
     static final long LOOK_PACE_NANOS = 250_000_000L;
 
     /** Netty would wait 30 s for an address that is gone, before its name is looked up again. */
@@ -136,7 +136,7 @@ final class Link {
         reconnector = Optional.of(its);
     }
 
-    /** An attempt on it has failed, and the group's routing has heard of it. */
+    /** An attempt on it has failed, and the group's routing was notified. */
     void failed(Group group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
     }

@@ -7,7 +7,7 @@ import io.quorate.v1.ProclaimResponse;
 
 import java.util.Optional;
 
-/** The answers of locks and elections, as the client's own. */
+/** Converts the responses of locks and elections to the client's records. */
 final class LockWire {
 
     private LockWire() {}

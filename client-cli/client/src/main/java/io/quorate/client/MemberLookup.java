@@ -193,7 +193,7 @@ final class MemberLookup {
             succeed(path);
         }
 
-        /** The caller is told what happened at the member's own address. */
+        /** The caller gets the error from the member's own address. */
         private void note(KvException why) {
             boolean isFirst = number == 1 && !isNoted;
             if (isFirst || firstFailure.isEmpty()) firstFailure = Optional.of(why);

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A request to one member. It takes no answer from another one. If a connection that was kept has
+ * A request to one member. It takes no response from another one. If a connection that was kept has
  * gone bad, it is sent once more on a new one. Runs on the client's event loop.
  */
 final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements Undertaking {

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks where the members are while the client is in use. So it finds members that have moved, even
+ * Discovers the members' addresses while the client is in use. So it finds members that have moved, even
  * if none of them leads, and even if none stays at a configured address. It also finds out when a
  * silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
  */
 final class MemberSearch implements Completion<MemberStatus> {
 
-    /** How often to ask while a member does not answer. An answer may take as long. */
+    /** How often to ask while a member does not answer. A response may take as long. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How many intervals to wait while all members answer. */

@@ -183,7 +183,7 @@ public record MemberStatus(
         LEARNER,
         /** Not a member: not added yet, or removed. */
         OUTSIDER,
-        /** The other members repair its damaged journal. It does not vote meanwhile. */
+        /** The other members repair its corrupt journal. It does not vote meanwhile. */
         MENDING,
         /** The member named a role that this client does not know. */
         OTHER

@@ -37,8 +37,7 @@ final class NameLookup extends NameResolver {
     }
 
     /**
-     * Falls back on the addresses that a channel's name had last. A failed lookup would close a
-     * sound connection, or leave the channel without one when it connects again. Thread-safe.
+     * Falls back on the addresses that a channel's name had last. A failed lookup would close a healthy connection, or leave the channel without one when it connects again. Thread-safe.
      */
     static final class LastKnown implements Names {
 

@@ -18,7 +18,7 @@ public final class Observation implements AutoCloseable {
     private final ElectionListener listener;
     private final Teller teller;
 
-    /** The latest result, until the listener hears it. It replaces an earlier one. */
+    /** The latest result, until the listener receives it. It replaces an earlier one. */
     private final AtomicReference<Optional<LeaderResult>> untold =
             new AtomicReference<>(Optional.empty());
 
@@ -94,7 +94,7 @@ public final class Observation implements AutoCloseable {
         call.begin();
     }
 
-    /** During a read, a change may concern a leader that only the answer will name. */
+    /** During a read, a change may concern a leader that only the response will name. */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();
         else if (update.changes().stream().anyMatch(this::concernsLeader)) read();

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Drives one {@link PipelineMachine} over gRPC. Operations that are submitted during one task of
+ * A stream that carries operations in batches. It drives a {@link PipelineMachine} over gRPC. Operations that are submitted during one task of
  * the event loop leave together after it, as soon as the stream can take them. Runs on the event
  * loop.
  */

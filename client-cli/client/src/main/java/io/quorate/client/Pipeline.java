@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /**
  * A stream of operations that take effect in the order of the calls, without waiting for each
- * other's answers. A get sees every earlier put and no later one, at every consistency level.
+ * other's responses. A get sees every earlier put and no later one, at every consistency level.
  * Operations that wait while the stream is busy travel as a batch. Simultaneous calls of several
  * threads may take any order.
  *
@@ -22,8 +22,7 @@ import java.util.function.Function;
  * outcome is unknown before the timeout. A get that is sent again after a broken stream may see a
  * later put that had already taken effect.
  *
- * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until
- * an answer makes room. On the client's event loop, which must not block, the call fails at once
+ * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until a response frees capacity. On the client's event loop, which must not block, the call fails at once
  * and changes nothing. Thread-safe.
  */
 public final class Pipeline implements AutoCloseable {
@@ -194,7 +193,7 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * Waits for room. Returns false if the thread was interrupted; its interrupt flag stays set.
+     * Waits for capacity. Returns false if the thread was interrupted; its interrupt flag stays set.
      */
     private boolean getsRoom(int itsBytes) {
         int acquired = 0;
@@ -210,7 +209,7 @@ public final class Pipeline implements AutoCloseable {
         }
     }
 
-    /** Makes room for the next operation when this one is answered. */
+    /** Frees capacity for the next operation when this one completes. */
     private record Ending<T>(Completion<T> then, Runnable ended) implements Completion<T> {
 
         @Override

@@ -9,7 +9,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 
 /**
- * A call whose answer comes in pages. It asks for a page when the caller has taken the last one.
+ * A call whose response comes in pages. It asks for a page when the caller has taken the last one.
  */
 final class RangeCall extends Call<RangeRequest, RangeResponse> {
 

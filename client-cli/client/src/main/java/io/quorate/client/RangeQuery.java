@@ -6,7 +6,7 @@ package io.quorate.client;
  * @param start the first key; empty: no lower bound
  * @param end the first key after the range; empty: no upper bound
  * @param limit how many keys at most; 0: no limit
- * @param content whether the answer includes the values
+ * @param content whether the response includes the values
  * @param order the order of the keys. For any order but that of the keys' bytes, the server reads
  *     the whole range first, and refuses with {@code TOO_LARGE} if that takes more than 16 MiB
  * @param revisions returns only keys whose revisions are within these bounds
@@ -14,7 +14,7 @@ package io.quorate.client;
 public record RangeQuery(
         Bytes start, Bytes end, long limit, Content content, Order order, Revisions revisions) {
 
-    /** What the answer includes of each key. */
+    /** What the response includes of each key. */
     public enum Content {
         /** Key, value and revisions. */
         KEYS_AND_VALUES,

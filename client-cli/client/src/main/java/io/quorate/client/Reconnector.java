@@ -11,13 +11,13 @@ import io.quorate.client.core.Endpoint;
  */
 final class Reconnector {
 
-    /** gRPC keeps an old connection for five seconds, so new ones have a rate. */
+    /** gRPC keeps an old connection for five seconds, so reconnects are rate-limited. */
     private static final long PACE_NANOS = 1_000_000_000L;
 
     /** How many may come at once after a quiet time. */
     private static final int BURST = 4;
 
-    /** A balancer accepts connections for a member that stands still. Doubles each time. */
+    /** A balancer accepts connections for a member that is paused. Doubles each time. */
     private static final long HANDSHAKE_NANOS = 1_000_000_000L;
 
     private static final long HANDSHAKE_NANOS_MAX = 8 * HANDSHAKE_NANOS;

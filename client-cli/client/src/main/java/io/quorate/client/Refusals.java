@@ -41,7 +41,7 @@ final class Refusals {
      * Turns the failure of an attempt into an input of the call.
      *
      * @param sent whether the request may have reached the server
-     * @param routes hears where the keyspace lives, if the request went to another group, and says
+     * @param routes receives where the keyspace lives, if the request went to another group, and says
      *     whether that is to be believed
      */
     static Input read(

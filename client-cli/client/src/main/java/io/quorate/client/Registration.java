@@ -30,7 +30,7 @@ final class Registration {
         this.tenure = new Tenure(id, TimeUnit.MILLISECONDS.toNanos(ttlMs));
     }
 
-    /** Whether the cluster has forgotten the registration. */
+    /** Whether the registration has expired in the cluster. */
     boolean isOver() {
         return isOver;
     }
@@ -127,7 +127,7 @@ final class Registration {
             ended(sequence);
         }
 
-        /** Marks the write as answered, and then tells the caller. */
+        /** Marks the write as answered, and then notifies the caller. */
         <T> Completion<T> ending(Completion<? super T> then) {
             return new Completion<>() {
                 @Override

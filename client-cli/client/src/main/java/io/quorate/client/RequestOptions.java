@@ -131,7 +131,7 @@ public final class RequestOptions {
         return with(QuorumWire.options(options));
     }
 
-    /** The same for a write that replaces what an earlier answer knew. */
+    /** The same for a write that replaces what an earlier response knew. */
     RequestOptions replacing(KeyContext seen) {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
@@ -213,7 +213,7 @@ public final class RequestOptions {
     }
 
     /**
-     * The context for a ring. The member gives up before the client does, because its answer says
+     * The context for a ring. The member gives up before the client does, because its response says
      * what became of a write.
      */
     RequestContext inRing(long deadlineNanos) {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param w of writes that name none
  * @param replicas the members that get every write; fewer than the copies in too small a cluster
  * @param joining those of them that still fetch the keys
- * @param leaving removed members that still hand their keys over
+ * @param leaving removed members that still transfer their keys
  * @param conflicts how many keys have several values on the member that answered
  * @param awaited while a replica joins or leaves: the holders that the member cannot reach. The
  *     ring waits for them

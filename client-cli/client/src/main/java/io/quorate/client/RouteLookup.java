@@ -15,7 +15,7 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 
 /**
- * Asks group 1 to describe a keyspace. Both its answer and its refusal name the keyspace's group.
+ * Asks group 1 to describe a keyspace. Both its response and its refusal name the keyspace's group.
  * Its first attempts are linearizable whatever the level is, because a member that is cut off may
  * know a deleted keyspace.
  */

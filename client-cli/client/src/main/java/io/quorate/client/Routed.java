@@ -39,7 +39,7 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
     /**
      * @param enrolment present if the call needs a registration
      * @param maker may throw a {@link KvException}
-     * @param failed hears if the call fails before or between its legs
+     * @param failed is called if the call fails before or between its legs
      */
     Routed(
             Core core,
@@ -77,7 +77,7 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
     }
 
     /**
-     * A guess saves a keyspace of group 1 the lookup. But a crowd should not be refused one by one.
+     * A guess saves a keyspace of group 1 the lookup. But many concurrent calls should not each be refused.
      */
     private boolean triesFirstGroup() {
         return switch (aim) {
@@ -176,7 +176,7 @@ final class Routed<C extends Undertaking> implements Undertaking, Leg {
         return true;
     }
 
-    /** Tells the current leg something, if there is one. May be called from any thread. */
+    /** Runs an action on the current leg, if there is one. May be called from any thread. */
     void tell(Consumer<C> news) {
         core.execute(() -> call.ifPresent(news));
     }

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The groups that a client has met, and which keyspace lives in which. Owned by the event loop. */
+/** The routing cache: the groups that a client knows, and which keyspace lives in which. Owned by the event loop. */
 final class Routes {
 
-    /** With so many names or groups, most have ended, and the client forgets them all. */
+    /** With so many names or groups, most have ended, and the client clears the cache. */
     private static final int REMEMBERED_MAX = 16_384;
 
     private final Core core;

@@ -124,7 +124,7 @@ public final class Session implements Kv {
         floors.updateAndGet(mine -> mine.afterWrite(made));
     }
 
-    /** Only the member knows which writes an answer depends on, so its token counts. */
+    /** Only the member knows which writes a response depends on, so its token counts. */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
             floors.updateAndGet(mine -> following(mine, after.token().floors()));
@@ -132,7 +132,7 @@ public final class Session implements Kv {
     }
 
     /**
-     * As in {@link Floors#afterRead}: an answer of an earlier epoch changes nothing, and one of
+     * As in {@link Floors#afterRead}: a response of an earlier epoch changes nothing, and one of
      * another cluster or a later epoch begins a new session.
      */
     private static Floors following(Floors mine, Floors answered) {
@@ -183,7 +183,7 @@ public final class Session implements Kv {
                 then.succeeded(result);
             }
 
-            // If the operation was done, later reads must show it, although its answer is lost.
+            // If the operation was done, later reads must show it, although its response is lost.
             @Override
             public void failed(KvException why) {
                 if (why.ofRing().isPresent()) inRing(why.ofRing().get());

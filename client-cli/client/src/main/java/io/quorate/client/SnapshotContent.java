@@ -1,4 +1,4 @@
 package io.quorate.client;
 
-/** A stretch of a snapshot's file. */
+/** A chunk of a snapshot's file. */
 record SnapshotContent(Header header, Bytes content) implements Answer {}

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * Asks the system for the addresses of a name, past the JVM's cache. Java has no call for that, so
- * this runs {@code getent}, which follows the same rules as the JVM: the file of hosts, DNS and its
+ * this runs {@code getent}, which follows the same rules as the JVM: the hosts file, DNS and its
  * search domains.
  */
 final class SystemLookup {
@@ -37,7 +37,7 @@ final class SystemLookup {
 
     /** The addresses, the best first. None if the system knows none, is slow or cannot be asked. */
     List<InetAddress> find(String host) {
-        // A JVM with a file of hosts of its own does not ask the system.
+        // A JVM with its own hosts file does not ask the system.
         if (System.getProperty("jdk.net.hosts.file") != null) return List.of();
         if (!Files.isExecutable(program)) return List.of();
         try {

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Makes the calls of one user's listener, one after the other and never on the event loop. If the
+ * Dispatches the calls of one user's listener, one after the other and never on the event loop. If the
  * listener throws, this ends its source, and passes the reason to the listener. Thread-safe.
  */
 final class Teller {

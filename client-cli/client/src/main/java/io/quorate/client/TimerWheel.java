@@ -79,7 +79,7 @@ final class TimerWheel {
         armed--;
     }
 
-    /** All sleepers with an armed timer. */
+    /** All tasks with an armed timer. */
     List<Sleeper> sleepers() {
         var all = new ArrayList<Sleeper>();
         for (Timer head : heads) {
@@ -108,7 +108,7 @@ final class TimerWheel {
         if (armed > 0 && !ticking) scheduleTick();
     }
 
-    /** Takes the due timers out first: a sleeper may arm and disarm any timer. */
+    /** Takes the due timers out first: a task may arm and disarm any timer. */
     private void fire(Timer head, long reached, long now) {
         List<Timer> due = null;
         for (Timer timer = head.next; timer != head; timer = timer.next) {

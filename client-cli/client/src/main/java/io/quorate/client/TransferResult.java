@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 /**
- * The leader has handed its leadership over.
+ * The leader has transferred its leadership.
  *
  * @param leader the new leader's id; empty if the member that answers does not know it yet
  */

@@ -10,7 +10,7 @@ import io.quorate.client.core.Sent;
 
 import java.util.function.Function;
 
-/** A call with one answer. */
+/** A call with one response. */
 sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R>
         permits MemberCall, RingCall {
 

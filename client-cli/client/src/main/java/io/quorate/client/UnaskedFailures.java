@@ -17,7 +17,7 @@ final class UnaskedFailures {
         if (failed.removeIf(UserFuture::isAskedFor)) failed.offer(future);
     }
 
-    /** Throws the first one whose future nobody has used, and forgets all. */
+    /** Throws the first one whose future nobody has used, and clears all. */
     void throwFirst() {
         Optional<UserFuture<?>> first =
                 failed.stream().filter(each -> !each.isAskedFor()).findFirst();

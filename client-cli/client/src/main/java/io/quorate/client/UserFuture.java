@@ -85,7 +85,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Whether the user has waited for the result, has added a stage to it, has looked whether it is
+     * Whether the user has waited for the result, has added a stage to it, has checked whether it is
      * a failure, or has cancelled it.
      */
     boolean isAskedFor() {

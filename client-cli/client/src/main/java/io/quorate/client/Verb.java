@@ -22,8 +22,8 @@ import java.util.function.Function;
  * @param method the method of its own call
  * @param onStream puts the request into an operation of a batch
  * @param resultCase the kind of result that answers it in a batch
- * @param answer takes its answer out of a batch's result
- * @param reader turns the answer into the client's own record
+ * @param answer takes its response out of a batch's result
+ * @param reader turns the response into the client's own record
  */
 record Verb<Q, R, T extends Answer>(
         MethodDescriptor<Q, R> method,

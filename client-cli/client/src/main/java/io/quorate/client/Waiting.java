@@ -76,7 +76,7 @@ final class Waiting {
     }
 
     /**
-     * A future that completes a call and can end it. It forgets the call when that has ended: the
+     * A future that completes a call and can end it. It drops the call when that has ended: the
      * call has the request, and a user may keep the futures of very many calls.
      */
     static final class Future<T> extends CompletableFuture<T> implements Completion<T> {

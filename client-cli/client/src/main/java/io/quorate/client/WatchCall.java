@@ -31,7 +31,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         /** Takes an update. */
         void updated(WatchUpdate update);
 
-        /** Whether there is room for one more response. */
+        /** Whether there is capacity for one more response. */
         boolean hasRoom();
 
         /** The watch has ended. */
@@ -127,7 +127,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         core.execute(this::cancel);
     }
 
-    /** The caller has taken something: there may be room again. */
+    /** The caller has taken something: there may be capacity again. */
     void roomMayBe() {
         if (stream.isEmpty() || stream.get().isAsking || !sink.hasRoom()) return;
         stream.get().ask();

@@ -11,7 +11,7 @@ import io.grpc.MethodDescriptor;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes how the answers of one method arrive at a client.
+ * Changes how the responses of one method arrive at a client.
  *
  * @param change gets the listener of each attempt as it begins
  */

@@ -23,7 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** What users hang on futures runs on an executor, and holds up nothing but itself. */
+/** Stages that users add to futures run on an executor, and block nothing else. */
 @Timeout(60)
 final class CallbacksTest extends ClientCases {
 

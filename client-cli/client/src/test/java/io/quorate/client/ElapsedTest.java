@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** What a lock's holder goes by when it is asked whether it holds it still. */
+/** The clock by which a lock's holder knows whether it still holds the lock. */
 class ElapsedTest {
 
     private static final long SECOND = 1_000_000_000;

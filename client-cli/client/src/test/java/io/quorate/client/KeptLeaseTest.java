@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The lease that a lock hangs on. */
+/** The keep-alive of a lock's lease. */
 @Timeout(60)
 final class KeptLeaseTest extends ClientCases {
 
@@ -70,7 +70,7 @@ final class KeptLeaseTest extends ClientCases {
         return client.await(() -> KeptLease.granted(client, ttl));
     }
 
-    /** The cluster counts from a moment before its answer. */
+    /** The cluster counts from a moment before its response. */
     @Test
     void aLeaseLastsNoLongerForALateAnswer() {
         var ttl = Duration.ofSeconds(1);

@@ -85,7 +85,7 @@ final class KvExceptionTest extends ClientCases {
         assertFalse(lost.isRetryable());
     }
 
-    /** A bad request fails as every other does: where its caller waits for the answer. */
+    /** A bad request fails as every other does: where its caller waits for the response. */
     @Test
     void aBadKeyFailsTheFutureAndTheCompletion() throws Exception {
         KvClient client = client();

@@ -83,7 +83,7 @@ final class MovedMembersTest extends ClientCases {
         assertTrue(cluster.statusesTold() <= seconds, () -> cluster.statusesTold() + " questions");
     }
 
-    /** Works until the client has asked where the members are, and has had the answer. */
+    /** Works until the client has asked where the members are, and has had the response. */
     private void awaitSearch(KvClient client) {
         int before = cluster.statusesTold();
         long end = System.nanoTime() + PATIENCE.toNanos();

@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
-/** What the listener of an election hears. */
+/** What the listener of an election receives. */
 @Timeout(60)
 final class ObservationTest extends ClientCases {
 
@@ -51,7 +51,7 @@ final class ObservationTest extends ClientCases {
         client.put(key, Bytes.utf8(value));
     }
 
-    /** A change of the new leader comes before the answer that names the new leader. */
+    /** A change of the new leader comes before the response that names the new leader. */
     @Test
     void theLatestLeaderIsToldThoughTheNewsCross() throws InterruptedException {
         put(FIRST, "one");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** What takes room in a pipeline, and for how long. */
+/** What takes capacity in a pipeline, and for how long. */
 @Timeout(60)
 final class PipelineRoomTest extends ClientCases {
 

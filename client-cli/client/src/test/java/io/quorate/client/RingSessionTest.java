@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a session learns from the answers of a quorum keyspace. RingCallsTest has a real one. */
+/** What a session learns from the responses of a quorum keyspace. RingCallsTest has a real one. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RingSessionTest extends ClientCases {
 

@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** What a session sends, and what it learns from the answers. */
+/** What a session sends, and what it learns from the responses. */
 @Timeout(60)
 final class SessionTest extends ClientCases {
 

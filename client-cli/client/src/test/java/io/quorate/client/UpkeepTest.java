@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What the client does by itself neither needs nor takes the room of its user's calls. */
+/** Background calls do not count toward the limit of outstanding calls. */
 @Timeout(60)
 final class UpkeepTest extends ClientCases {
 

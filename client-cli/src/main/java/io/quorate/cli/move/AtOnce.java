@@ -9,7 +9,7 @@ import java.util.stream.Gatherers;
 /** Makes many blocking calls at once. Each key may have a lease, and each lease costs a call. */
 final class AtOnce {
 
-    /** Enough to share syncs of the disk, and far from overloading a member. */
+    /** Enough to share fsyncs, and far from overloading a member. */
     private static final int CALLS_MAX = 64;
 
     private AtOnce() {}

@@ -32,9 +32,9 @@ final class Batches {
     private long waitingBytes;
 
     /**
-     * Registers the client, so that it can repeat a transaction whose answer is lost.
+     * Registers the client, so that it can repeat a transaction whose response is lost.
      *
-     * @param settled learns the fate of each entry, in order, once that is certain
+     * @param settled receives the outcome of each entry, in order, once that is certain
      */
     Batches(KvClient client, Admission admission, BiConsumer<Entry, Fate> settled) {
         this.client = client.exactlyOnce();

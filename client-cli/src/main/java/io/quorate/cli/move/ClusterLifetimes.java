@@ -9,7 +9,7 @@ import io.quorate.client.core.Reason;
 
 import java.util.Optional;
 
-/** Asks a Quorate cluster how long keys live, through a client that reads linearizably. */
+/** Asks a Quorate cluster for the time to live of keys, through a client that reads linearizably. */
 record ClusterLifetimes(KvClient client) implements Lifetimes {
 
     @Override

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipException;
 
-/** A dump in a file. An import reads it twice, so that a damaged one changes nothing. */
+/** A dump in a file. An import reads it twice, so that a corrupt one changes nothing. */
 public final class DumpFile implements Source {
 
     private static final String NO_HEADER =

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.core.JsonParser;
 /** Checks by their first and last lines that the exports in a dump are whole. */
 final class ExportFrame {
 
+    /** The version of the export format. */
+    static final int FORMAT = 1;
+
     private static final String ON_PURPOSE =
             "; to import it as it is, remove the lines that have the field 'export'";
 
@@ -18,7 +21,7 @@ final class ExportFrame {
         switch (line.text("export")) {
             case "begin" -> {
                 checkEnded(json);
-                if (line.count("format") != ExportLines.FORMAT) {
+                if (line.count("format") != FORMAT) {
                     throw line.wrong("this export needs a newer kvctl");
                 }
                 exports++;

@@ -8,7 +8,7 @@ import io.quorate.client.Bytes;
 record ExportHead(String cluster, String keyspace, long keyspaceId, Bytes prefix, long revision) {
 
     static ExportHead of(Fields line) throws JsonParseException {
-        if (line.count("format") != ExportLines.FORMAT) throw line.wrong("another format");
+        if (line.count("format") != ExportFrame.FORMAT) throw line.wrong("another format");
         return new ExportHead(
                 line.text("cluster_id"),
                 line.text("keyspace"),

@@ -11,9 +11,6 @@ import java.io.OutputStream;
 /** Writes the lines of an export. */
 final class ExportLines {
 
-    /** The version of the format. */
-    static final int FORMAT = 1;
-
     private final JsonGenerator json;
 
     ExportLines(OutputStream out) throws IOException {
@@ -23,7 +20,7 @@ final class ExportLines {
     void begin(ExportHead head) throws IOException {
         json.writeStartObject();
         json.writeStringField("export", "begin");
-        json.writeNumberField("format", FORMAT);
+        json.writeNumberField("format", ExportFrame.FORMAT);
         json.writeStringField("cluster_id", head.cluster());
         json.writeStringField("keyspace", head.keyspace());
         json.writeNumberField("keyspace_id", head.keyspaceId());

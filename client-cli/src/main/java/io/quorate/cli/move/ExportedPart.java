@@ -15,7 +15,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
 
 /**
- * The sound beginning of an export that did not end. A kill leaves half a line after it, and a
+ * The valid beginning of an export that was interrupted. A kill leaves half a line after it, and a
  * power cut may leave zeros.
  *
  * @param bytes the length of the first line and the lines of the keys

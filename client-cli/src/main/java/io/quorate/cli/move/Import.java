@@ -61,7 +61,7 @@ public final class Import {
         return progress.get();
     }
 
-    /** Judges every key and stores none. It stops as the real run would. Returns warnings. */
+    /** A dry run: checks every key and stores none. It stops as the real run would. Returns warnings. */
     public List<String> rehearse(Source source, KvClient client) throws IOException {
         Keyspace keyspace = admission.keyspace();
         revision = source.check(isInterrupted).revision();

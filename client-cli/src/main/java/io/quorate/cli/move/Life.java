@@ -1,6 +1,6 @@
 package io.quorate.cli.move;
 
-/** How long a key lives. */
+/** The time to live of a key. */
 public sealed interface Life {
 
     Life ENDLESS = new Endless();

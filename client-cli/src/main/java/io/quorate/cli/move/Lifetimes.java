@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks a running store how long keys live. A store keeps the past of its keys, but only the present
+ * Asks a running store for the time to live of keys. A store keeps the past of its keys, but only the present
  * of its leases. Several threads ask at once.
  */
 interface Lifetimes {

@@ -10,7 +10,7 @@ import java.util.Map;
 /** Grants one lease for each lease of the source, so that its keys still end together. */
 final class SharedLeases {
 
-    /** As many as a cluster holds. A lease that was forgotten is granted again. */
+    /** As many as a cluster holds. A lease that was evicted from here is granted again. */
     private static final int KNOWN_MAX = 100_000;
 
     /** A grant may be repeated: if it took effect after all, a lease without keys expires. */

@@ -1,6 +1,8 @@
 /**
- * Moves keys out of a cluster and into it, for {@code kvctl export} and {@code kvctl import}. This
- * package knows nothing of the command line. Read {@link io.quorate.cli.move.Export} and {@link
- * io.quorate.cli.move.Import} first.
+ * Moves keys out of a cluster and into it: {@code kvctl export} and {@code kvctl import}. Only
+ * the commands and their options know the command line.
+ *
+ * <p>Start reading at {@code Export} and {@code Import}. The readers of dumps and of etcd are in
+ * {@code cli.move.source}.
  */
 package io.quorate.cli.move;

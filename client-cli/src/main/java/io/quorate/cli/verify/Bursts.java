@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Sends several operations of one client without waiting for answers between them. Owned by one
+ * Sends several operations of one client without waiting for responses between them. Owned by one
  * thread.
  */
 final class Bursts {
@@ -109,7 +109,7 @@ final class Bursts {
         awaitAll();
     }
 
-    /** A full leader has no room for a large write, but it has for the small one that follows. */
+    /** An overloaded leader has no capacity for a large write, but it has for the small one that follows. */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;
     }

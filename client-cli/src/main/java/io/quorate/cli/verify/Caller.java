@@ -9,7 +9,7 @@ import io.quorate.verify.Level;
 import io.quorate.verify.Outcome;
 
 /**
- * One client of a test run. It sends one request after the other and records the answers. Its
+ * One client of a test run. It sends one request after the other and records the responses. Its
  * writes and its session reads form one session, whose next read goes to another member. Owned by
  * one thread.
  */

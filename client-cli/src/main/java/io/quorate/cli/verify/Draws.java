@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next request of one client, from a seed: reads and writes of a few registers, appends
+ * Generates the next request of one client, from a seed: reads and writes of a few registers, appends
  * to lists and reads of them, alone and in transactions. No two writes of a run store the same
- * value, so each answer shows which write it saw. Owned by one thread.
+ * value, so each response shows which write it saw. Owned by one thread.
  */
 final class Draws {
 

@@ -1,6 +1,6 @@
 package io.quorate.cli.verify;
 
-/** How hard a run presses the cluster. */
+/** The load that a run puts on the cluster. */
 public enum Load {
     /** Only the clients' small requests. */
     NORMAL(50),

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /** What to check. */
 public enum Model {
-    /** Every operation takes effect at one moment between its call and its answer. */
+    /** Every operation takes effect at one moment between its call and its response. */
     LINEARIZABLE,
     /**
      * Reads in a session show what the session has written and read, and no read shows a value that

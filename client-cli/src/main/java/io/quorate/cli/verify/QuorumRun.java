@@ -33,7 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Lets clients work on a new quorum keyspace for a while, judges what they saw, and deletes it. */
+/** Lets clients work on a new quorum keyspace for a while, checks their history, and deletes it. */
 public final class QuorumRun {
 
     /** After so many operations a key gives way to a new one, which bounds the checker's work. */

@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tests a cluster for any time in bounded memory. When the history of a {@link Run} is full, the
- * checkers judge it, and a new run takes the rest of the time. One thread runs the rounds.
+ * Tests a cluster for any time in bounded memory. When the history of a {@link Run} is full, the checkers check it, and a new run takes the rest of the time. One thread runs the rounds.
  */
 public final class Rounds {
 

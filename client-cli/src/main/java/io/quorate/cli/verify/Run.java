@@ -39,7 +39,7 @@ public final class Run {
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
 
-    /** How often a run asks for its lease while the answers get lost. */
+    /** How often a run asks for its lease while the responses get lost. */
     private static final int GRANTS_MAX = 3;
 
     /**

@@ -73,7 +73,7 @@ final class Store {
         }
     }
 
-    /** An operation that was done but whose answer is lost counts as unknown. */
+    /** An operation that was done but whose response is lost counts as unknown. */
     static Outcome outcome(Invocation invocation, KvException why) {
         return switch (why.outcome()) {
             case NOT_DONE -> new Outcome.Fail();

@@ -1,7 +1,7 @@
 /**
- * Runs clients against a cluster, records what they see, and has {@link io.quorate.verify} judge
- * it. This package must know neither picocli nor how kvctl prints.
+ * {@code kvctl verify}: runs clients against a cluster, records their history, and has {@link
+ * io.quorate.verify} check it. The workload must know neither picocli nor how kvctl prints.
  *
- * <p>Start reading at {@link io.quorate.cli.verify.Run}.
+ * <p>Start reading at {@code WorkloadRun}.
  */
 package io.quorate.cli.verify;

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Puts for as long as its standard input lasts, by one process, which is warm after the first
  * phase. Each line of the input names a phase and begins it; when the next one comes, or the end,
- * the figures of the phase that is over are printed as one line of JSON.
+ * the stats of the phase that is over are printed as one line of JSON.
  *
  * <p>Arguments: endpoints, clients, keys, bytes of each value.
  */

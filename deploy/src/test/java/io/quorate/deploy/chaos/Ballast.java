@@ -9,18 +9,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Large values, written while a member's disk is full: its journal has laid up room before, and
- * only when that is used up has the disk befallen it.
+ * Writes large values while a member's disk is full. The member notices the full disk only when its preallocated journal space is used up.
  */
 final class Ballast {
 
     private static final int VALUE_BYTES = 256 << 10;
     private static final Bytes VALUE = Bytes.wrap(new byte[VALUE_BYTES]);
 
-    /** Far more than the segment in use and the one laid up. */
+    /** Far more than the segment in use and the preallocated one. */
     private static final int PUTS_MAX = (64 << 20) / VALUE_BYTES;
 
-    /** A cluster that has no majority with room takes none. */
+    /** A cluster that has no majority with free space takes none. */
     private static final int REFUSALS_MAX = 5;
 
     private static final int KEYS = 8;
@@ -28,7 +27,7 @@ final class Ballast {
 
     private Ballast() {}
 
-    /** Writes until the member has no room left, or too few of the others take writes. */
+    /** Writes until the member has no space left, or too few of the others take writes. */
     static void press(List<String> addresses, Member full) {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
         int refusals = 0;

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rounds one after the other, of consecutive seeds, each with a page of its own. A campaign with a
- * file of results goes on behind the last round that is in it.
+ * Runs chaos rounds with consecutive seeds, and writes a report page for each. With a results file, it resumes after the last round in that file.
  */
 final class Campaign {
 
@@ -34,7 +33,7 @@ final class Campaign {
     /**
      * The campaign of a test class, whose name tells how it is replayed.
      *
-     * @param rounds how many, if nobody says otherwise
+     * @param rounds the default number of rounds
      */
     Campaign(Class<?> test, Target.Maker maker, int rounds) {
         this.test = test.getSimpleName();
@@ -42,7 +41,7 @@ final class Campaign {
         this.rounds = Integer.getInteger("chaos.rounds", rounds);
     }
 
-    /** Plays all rounds that are left, and says what all of them came to. */
+    /** Runs the remaining rounds, and returns the totals of all rounds. */
     Tally play() {
         List<String> before = RESULTS.map(Campaign::linesOf).orElse(List.of());
         long first = before.isEmpty() ? SEED : Long.parseLong(before.getFirst().split(" ", 2)[0]);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.util.concurrent.TimeUnit;
 
-/** Real processes under all that a seed draws, while clients work on them. */
+/** Real processes under the random faults of a seed, while clients work on them. */
 class ChaosIT {
 
     @Test

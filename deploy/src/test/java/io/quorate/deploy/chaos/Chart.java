@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A timeline as one SVG: a lane for each member, with its blows and when it led; above them, on the
+ * A timeline as one SVG: a lane for each member, with its faults and when it led; above them, on the
  * same axis, the writes acknowledged a second and the slowest of each moment.
  */
 final class Chart {
@@ -65,7 +65,7 @@ final class Chart {
         return (double) nanos / BUCKET_NANOS * PIXELS_A_BUCKET;
     }
 
-    /** Behind all of it: when anything was struck. */
+    /** Shades the background wherever a fault was active. */
     private void shade(int height) {
         for (Struck struck : timeline.blows()) {
             add(

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.util.concurrent.TimeUnit;
 
-/** Containers of the image under all that a seed draws, while clients work on them. */
+/** Containers of the image under the random faults of a seed, while clients work on them. */
 @WithDocker
 @Alone
 class ContainerChaosIT {

@@ -38,9 +38,7 @@ import java.util.stream.IntStream;
 /**
  * Containers of the real image on a network of their own, each as the compose file runs it: root
  * file system read-only, no capabilities, data on a volume, the image's own timeouts. They are
- * killed and started through the engine, so that a container and its volume outlive what befalls
- * it. Where libfaketime is, their wall clocks are years apart from the start. What each said is
- * left in {@code target/it}.
+ * killed and started through the engine, so that a container and its volume survive the faults. Where libfaketime is, their wall clocks are years apart from the start. Their logs stay in {@code target/it}.
  */
 final class Containers implements Target {
 

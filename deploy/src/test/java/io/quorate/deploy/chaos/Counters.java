@@ -99,7 +99,7 @@ final class Counters implements AutoCloseable {
         return total;
     }
 
-    /** What a member shows that was not counted so, in words. */
+    /** Describes each counter whose value at a member differs from the count. */
     List<String> wrongAt(Member member) {
         List<String> wrong = new ArrayList<>();
         try (var client = PatientClient.of(member.clientAddress(), Consistency.LINEARIZABLE)) {

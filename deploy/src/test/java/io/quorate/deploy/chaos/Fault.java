@@ -5,14 +5,14 @@ import java.time.Duration;
 /** One thing that goes wrong with a cluster, and ends. */
 sealed interface Fault {
 
-    /** A minority is struck; the others go on. */
+    /** A minority gets a fault; the others go on. */
     record One(Blow blow, Victim victim, Duration lasts) implements Fault {}
 
-    /** The leader is struck and, before that is mended, a follower too. */
+    /** The leader gets a fault and, before that is healed, a follower too. */
     record Two(Blow leader, Blow follower, Victim.Follower victim, Duration lasts)
             implements Fault {}
 
-    /** All members are struck at once. */
+    /** All members get a fault at once. */
     record All(Blow blow, Duration lasts) implements Fault {}
 
     /**

@@ -5,7 +5,7 @@ import io.quorate.deploy.Pages;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One member of a cluster under test, as whoever tests it reaches and harms it. */
+/** One member of a cluster under test, with its addresses and the ways to inject faults. */
 interface Member {
 
     /** Its id, as in n1. */
@@ -14,13 +14,13 @@ interface Member {
     /** Where clients reach it: host:port. */
     String clientAddress();
 
-    /** Its pages. */
+    /** A client of its HTTP endpoints. */
     Pages pages();
 
-    /** Whether its process is there, if only paused. */
+    /** Whether its process exists. It may be paused. */
     boolean isThere();
 
-    /** Whether its journal has room, by its own account; also if it gives none. */
+    /** Whether its journal has free space, according to its metrics; also true if it does not respond. */
     default boolean hasRoom() {
         return pages().metric("quorate_disk_wal_full") == 0;
     }
@@ -39,16 +39,16 @@ interface Member {
         return Double.parseDouble(lines.getFirst().substring(name.length()));
     }
 
-    /** Deals a blow, and returns when it has come about. */
+    /** Injects a fault, and returns when it is in effect. */
     void strike(Blow blow);
 
-    /** Undoes a blow that was dealt; does not wait until the member is of use. */
+    /** Heals an injected fault. Does not wait until the member is ready. */
     void mend(Blow blow);
 
     /** Its address among the members. */
     String address();
 
-    /** What can befall its network. */
+    /** Injects faults into its network. */
     NetworkFaults wires();
 
     /** From now on no packet of another member reaches it; its own still reach that one. */

@@ -76,7 +76,7 @@ final class Mixed {
         return seen.join();
     }
 
-    /** What no correct store would have shown them, in words. */
+    /** The consistency violations that they saw. */
     List<String> wrong(List<Member> members) {
         List<String> wrong = new ArrayList<>();
         for (Finding finding : Finding.of(seen(), Model.ALL)) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Inflicts faults on a target, one after the other. A fault that leaves a majority alone lasts at
+ * Injects faults into a target, one after the other. A fault that leaves a majority alone lasts at
  * least until that has taken writes; after each, all members are ready and writes go on. Used by
  * one thread.
  */
@@ -37,7 +37,7 @@ final class Nemesis {
         this.timeline = timeline;
     }
 
-    /** Inflicts a fault, mends it, and waits until the cluster is as before. */
+    /** Injects a fault, heals it, and waits until the cluster is as before. */
     void inflict(Fault fault) {
         switch (fault) {
             case Fault.One(Blow blow, Victim victim, var lasts) -> {
@@ -89,7 +89,7 @@ final class Nemesis {
         settle();
     }
 
-    /** The majority that was left alone takes writes before it is mended. */
+    /** The majority that was left alone takes writes before the fault is healed. */
     private void outlive(Duration lasts, List<Wound> wounds) {
         Patience.pass(lasts);
         awaitWrites();
@@ -178,7 +178,7 @@ final class Nemesis {
         return new Wound(member, Blow.DEAF, role, fromNanos, undo, timeline);
     }
 
-    /** A blow that is to be mended. */
+    /** An injected fault that is not healed yet. */
     private record Wound(
             Member member, Blow blow, Role role, long fromNanos, Runnable undo, Timeline timeline) {
 

@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What befalls the network of one member. That has no rights of its own, so it is done from
- * outside, by whoever may enter its network namespace: root.
+ * Injects faults into the network of one member. The member has no privileges, so root enters its network namespace from outside.
  */
 final class NetworkFaults {
 
@@ -33,7 +32,7 @@ final class NetworkFaults {
         this.namespace = namespace;
     }
 
-    /** Those that this machine lets happen. */
+    /** The fault types that this machine supports. */
     static Set<Blow> possibleBlows() {
         return POSSIBLE;
     }
@@ -76,7 +75,7 @@ final class NetworkFaults {
         return all;
     }
 
-    /** Deals a blow to it, and to all that share its network. */
+    /** Injects a fault, which affects everything that shares this network. */
     void strike(Blow blow) {
         switch (blow) {
             case DEAF -> packets("--append", "INPUT", FROM_ANYONE);

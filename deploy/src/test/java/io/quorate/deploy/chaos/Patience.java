@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
-/** Waiting: for a claim, with a deadline, or for a fault to have lasted. */
+/** Waits for a condition with a deadline, or for a fixed time. */
 public final class Patience {
 
     /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
@@ -29,12 +29,12 @@ public final class Patience {
 
     private Patience() {}
 
-    /** Waits until a claim is true. */
+    /** Waits until a condition is true. */
     static void await(String claim, BooleanSupplier isTrue) {
         if (!within(DEADLINE, isTrue)) throw missed(claim, null);
     }
 
-    /** Whether a claim comes true in some time. */
+    /** Whether a condition comes true in some time. */
     public static boolean within(Duration time, BooleanSupplier isTrue) {
         long end = System.nanoTime() + time.toNanos();
         while (!isTrue.getAsBoolean()) {

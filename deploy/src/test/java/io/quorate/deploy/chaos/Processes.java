@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Real {@code kvd} processes, under signals; where this machine lets that happen each has a
- * network, a disk and a wall clock of its own, which are struck as those of containers are.
+ * Real {@code kvd} processes as a chaos target. Where the machine allows it, each has its own network, disk and wall clock, which get the same faults as those of containers.
  */
 final class Processes implements Target {
 

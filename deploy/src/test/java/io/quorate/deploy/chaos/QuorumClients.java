@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The clients of {@code kvctl verify --model quorum}, in a quorum keyspace of their own. They need
- * no lull: while a member is down, they mostly wait for the calls that ask for all replicas.
+ * The clients of {@code kvctl verify --model quorum}, in a quorum keyspace of their own. They need no throttling: while a member is down, they mostly wait for the calls that ask for all replicas.
  */
 final class QuorumClients implements AutoCloseable {
 
@@ -74,7 +73,7 @@ final class QuorumClients implements AutoCloseable {
         return run.soFar();
     }
 
-    /** Ends their work, and returns what no correct store would have shown them, in words. */
+    /** Ends their work, and returns the consistency violations that they saw. */
     List<String> judge() {
         run.stop();
         return findings.join().stream()

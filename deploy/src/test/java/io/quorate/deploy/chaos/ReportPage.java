@@ -6,7 +6,7 @@ import io.quorate.deploy.chaos.Timeline.Struck;
 import java.util.List;
 import java.util.Locale;
 
-/** What a round was, as one page that needs nothing but a browser. */
+/** The report of a round, as one self-contained HTML page. */
 final class ReportPage {
 
     private static final String STYLE =

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * One round: a cluster of its own, four kinds of clients, the faults that a seed draws, and the
- * verdict. What the mixed clients and those of a quorum keyspace saw is judged by the checkers of
+ * verdict. What the mixed clients and those of a quorum keyspace saw is checked by the checkers of
  * {@code kvctl verify}, what was written once by each member's own state, and what was counted by
  * the sums. Then, without load, come {@link BothSides} and {@link ReadRepair}.
  */
@@ -38,7 +38,7 @@ final class Round {
         this.target = target;
     }
 
-    /** Plays it to its end, and judges. */
+    /** Runs the round and checks the results. */
     Result play() {
         try (var client = PatientClient.of(String.join(",", target.addresses()))) {
             OwnGroup.create(client, APART);
@@ -105,12 +105,12 @@ final class Round {
     }
 
     /**
-     * What a round came to.
+     * The result of a round.
      *
      * @param seen all that the mixed clients saw, by keyspace
-     * @param ofQuorum how many operations in the quorum keyspace were judged
+     * @param ofQuorum how many operations in the quorum keyspace were checked
      * @param counted how many increments were done
-     * @param wrong what no correct store would have done, in words
+     * @param wrong the consistency violations
      */
     record Result(
             long seed,

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The faults of a round: always the same deck, so that each round has its kills of leaders and all
- * else, shuffled by the seed, with whom, how long and what together drawn from it.
+ * The faults of a round. The set is always the same, so that each round covers every kind. The seed chooses their order, victims, durations and combinations.
  */
 final class Schedule {
 
@@ -35,7 +34,7 @@ final class Schedule {
     /**
      * The faults that a seed draws.
      *
-     * @param blows what the target can deal
+     * @param blows the fault types that the target supports
      */
     static List<Fault> of(long seed, Set<Blow> blows) {
         return new Schedule(seed, blows).shuffled();

@@ -33,7 +33,7 @@ public final class SmallDisk implements AutoCloseable {
     private final Undone made;
 
     /**
-     * A disk with room.
+     * A disk with free space.
      *
      * @param directory of its own, and empty
      */
@@ -77,7 +77,7 @@ public final class SmallDisk implements AutoCloseable {
         return mounted;
     }
 
-    /** Leaves no room: claims most of it, which is quick, and writes until the rest is gone. */
+    /** Fills the disk: claims most of it, which is quick, and writes until the rest is gone. */
     public void fill() {
         long most = mounted.toFile().getUsableSpace() - WRITTEN_BYTES;
         Machine.can(List.of("fallocate", "--length", Long.toString(most), filler.toString()));
@@ -91,7 +91,7 @@ public final class SmallDisk implements AutoCloseable {
                         "conv=notrunc"));
     }
 
-    /** Makes room again. */
+    /** Frees the space again. */
     public void clear() {
         Machine.run("rm", "--force", filler.toString());
     }
@@ -101,7 +101,7 @@ public final class SmallDisk implements AutoCloseable {
         made.now();
     }
 
-    /** Lazily: whoever has it still is about to end. */
+    /** Unmounts lazily, because any process that still uses it is about to end. */
     private void remove() {
         Machine.run("umount", "--lazy", mounted.toString());
         Machine.run("rm", "--force", image.toString());

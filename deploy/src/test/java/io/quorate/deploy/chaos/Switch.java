@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A network of this machine's own for processes: a namespace for each, plugged into a bridge that
- * has a namespace too, so that no rule which the machine has for its traffic meets theirs. Made by
- * root.
+ * A virtual network for processes. Each gets a network namespace that is connected to a bridge. The bridge has its own namespace too, so that the machine's firewall rules do not apply. Needs root.
  */
 final class Switch implements AutoCloseable {
 

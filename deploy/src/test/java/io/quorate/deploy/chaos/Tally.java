@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The figures of a round, or of many together; a line of text each, so that a campaign goes on
- * where it was.
+ * The statistics of a round, or of many together; a line of text each, so that a campaign can resume.
  *
  * @param rounds how many
  * @param kills of members
@@ -58,7 +57,7 @@ record Tally(
                 Stream.concat(gapsMillis.stream(), other.gapsMillis.stream()).sorted().toList());
     }
 
-    /** Whether so many were killed, and so many that led, as each round's deck says. */
+    /** Whether so many were killed, and so many that led, as each round's schedule says. */
     boolean hasItsKills() {
         return kills >= (long) rounds * Schedule.KILLS_MIN
                 && killsOfLeaders >= (long) rounds * Schedule.KILLS_OF_LEADERS_MIN;
@@ -81,7 +80,7 @@ record Tally(
                 "gaps:" + gaps);
     }
 
-    /** A round's figures from its line. */
+    /** A round's statistics from its line. */
     static Tally parse(String line) {
         String[] words = line.split(" ", -1);
         String gaps = words[6].substring("gaps:".length());

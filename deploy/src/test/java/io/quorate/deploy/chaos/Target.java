@@ -24,14 +24,14 @@ interface Target extends AutoCloseable {
     int PEERS = 7201;
     int HTTP = 7301;
 
-    /** Who lives for seconds is spared the compiler that pays off after minutes. */
+    /** These processes live for seconds, so the optimizing compiler would not pay off. */
     Map<String, String> SHORT_LIFE =
             Map.of("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:CompilerThreadPriority=0");
 
     /** Its members; always the same. */
     List<Member> members();
 
-    /** What can befall them here. */
+    /** The fault types that this target supports. */
     Set<Blow> blows();
 
     /** The clients' addresses of all members. */

@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What happened in a round, and when: writes that were acknowledged, changes of the leader, and
- * blows. All times are nanoseconds since its beginning. Thread-safe.
+ * What happened in a round, and when: writes that were acknowledged, changes of the leader, and faults. All times are nanoseconds since its beginning. Thread-safe.
  */
 final class Timeline {
 
-    /** Some times what a round of the longest schedule acknowledges. */
+    /** Several times what a round of the longest schedule acknowledges. */
     private static final int ACKNOWLEDGED_MAX = 4_000_000;
 
     /** A write that was acknowledged. */
@@ -24,10 +23,10 @@ final class Timeline {
     /** A member answered the first write of its term. */
     record Led(String member, long term, long atNanos) {}
 
-    /** A member was struck, and mended. */
+    /** A fault of one member, from its injection until it was healed. */
     record Struck(String member, Blow blow, Role role, long fromNanos, long toNanos) {}
 
-    /** What a member was when it was struck. */
+    /** The role of a member when the fault was injected. */
     enum Role {
         LEADER,
         FOLLOWER

@@ -4,8 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What root has made on this machine for a round, and how it is undone: at the round's end, or when
- * the tests' own JVM ends before.
+ * Removes something that root created on this machine for a round. It runs at the round's end, or at the JVM's exit if that comes first.
  */
 final class Undone {
 
@@ -17,19 +16,19 @@ final class Undone {
 
     private final Runnable how;
 
-    /** Something was made. */
+    /** Registers a cleanup action. */
     Undone(Runnable how) {
         this.how = how;
         LEFT.add(this);
     }
 
-    /** It is undone now, and not again. */
+    /** Runs the action now, and not again at exit. */
     void now() {
         LEFT.remove(this);
         how.run();
     }
 
-    /** One that cannot be undone keeps none of the others. */
+    /** A cleanup that fails must not prevent the others. */
     private void ifItCan() {
         try {
             how.run();

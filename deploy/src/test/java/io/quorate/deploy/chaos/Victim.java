@@ -1,6 +1,6 @@
 package io.quorate.deploy.chaos;
 
-/** Whom a blow meets: known only when it is dealt. */
+/** The member that gets a fault. It is chosen when the fault is injected. */
 sealed interface Victim {
 
     /** Whoever leads then. */

@@ -36,7 +36,7 @@ final class WallClock {
      * A clock that is off from the start.
      *
      * @param directory of its own
-     * @param usual by how much it is off while nothing befalls it, as libfaketime puts it: -2y
+     * @param usual by how much it is off without a fault, as libfaketime puts it: -2y
      */
     private WallClock(Path directory, String usual) {
         this.directory = directory;

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that write new keys, each once, and have it taken down: what was acknowledged must be on
+ * Clients that write new keys, each once, and record the outcomes: what was acknowledged must be on
  * every member in the end, and what failed on none. They write at a pace that leaves the machine to
  * the members.
  */

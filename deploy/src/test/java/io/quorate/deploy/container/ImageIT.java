@@ -65,7 +65,7 @@ class ImageIT {
         }
     }
 
-    /** On a busy machine a leader may be deposed before the signal, or give the hand-over up. */
+    /** On a busy machine a leader may be deposed before the signal, or give the leadership transfer up. */
     private static String stopALeaderThatHandsOver(ComposeCluster cluster) {
         for (int stops = 1; ; stops++) {
             String leader = cluster.awaitLeader();

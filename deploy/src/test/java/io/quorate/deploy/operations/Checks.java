@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What must hold after each step, and while a fault lasts. At most one member is not sound. A
+ * What must hold after each step, and while a fault lasts. At most one member is faulty. A
  * report may take its time to become true, but has to. For one thread.
  */
 final class Checks implements AutoCloseable {
@@ -100,7 +100,7 @@ final class Checks implements AutoCloseable {
         }
     }
 
-    /** It blames the troubled member, and no other. Returns its problems. */
+    /** It blames the faulty member, and no other. Returns its problems. */
     private List<String> health() {
         Finished ended = cluster.kvctl("health --all -o json");
         assertEquals(troubled().isPresent() ? 1 : 0, ended.exitCode(), () -> "health: " + ended);
@@ -145,7 +145,7 @@ final class Checks implements AutoCloseable {
         }
     }
 
-    /** The data from which the console of a sound member draws its page. */
+    /** The data from which the console of a healthy member draws its page. */
     private void console() {
         Member asked = sound();
         String event = http.firstLine(asked, "/console/events").toString();

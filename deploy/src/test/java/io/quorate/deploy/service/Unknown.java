@@ -15,7 +15,7 @@ final class Unknown {
 
     private Unknown() {}
 
-    /** The unknown fields in an object, each with the way to it. */
+    /** The unknown fields in an object, each with its path. */
     static List<String> in(Object object, String where) {
         var unknown = new Unknown();
         unknown.look(object, where);

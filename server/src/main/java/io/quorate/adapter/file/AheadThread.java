@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Prepares the next segment on its own thread, and tries again while the disk has no room. It also
- * checks from time to time whether the store would find room. The journal's thread gives it work,
+ * Preallocates the journal's next segment on its own thread, and tries again while the disk has no space. It also
+ * checks from time to time whether the store would find space. The journal's thread gives it work,
  * and is woken when there is a result.
  */
 final class AheadThread implements Ahead, AutoCloseable {
@@ -104,7 +104,7 @@ final class AheadThread implements Ahead, AutoCloseable {
                 ready.set(spare);
                 wake.run();
             } catch (IOException e) {
-                // Clients hear of a full disk whatever the cause, so the log has to name it.
+                // Clients are told that the disk is full whatever the cause, so the log has to name it.
                 if (!isFailing)
                     LOG.warn("cannot prepare the journal's next file: {}", e.toString());
                 tell(true);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class FileDisk implements Disk {
 
     /**
-     * How much of a new file is written and forced at once, in bytes. A larger force would delay
+     * How much of a new file is written and synced at once, in bytes. A larger fsync would delay
      * those of the journal.
      */
     private static final int ZEROS_BYTES = 1 << 20;

@@ -12,12 +12,12 @@ public interface JournalListener extends JournalAnswers {
     void failed(Throwable cause);
 
     /**
-     * A batch was made durable, and all its requests were answered.
+     * A batch was made durable, and all its requests were acknowledged.
      *
-     * @param persists how many requests it answers
+     * @param persists how many requests it acknowledges
      * @param bytes the size of its records
      * @param writeNanos how long the append took
-     * @param forceNanos how long the force took
+     * @param forceNanos how long the fsync took
      */
     void wrote(int persists, long bytes, long writeNanos, long forceNanos);
 }

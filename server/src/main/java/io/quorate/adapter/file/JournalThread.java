@@ -15,11 +15,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The journal's thread. Everything that waits when a force ends becomes the next batch, so batches
+ * The journal's thread. Everything that waits when an fsync ends becomes the next batch, so batches
  * grow with the load (group commit). Any thread may call it. The engines' windows limit how much
  * can wait.
  *
- * <p>Between two batches it answers one fetch and releases old entries. While there is no room for
+ * <p>Between two batches it serves one fetch and releases old entries. While there is no space for
  * a batch, it does only that, until a segment could be prepared.
  */
 public final class JournalThread implements AutoCloseable {
@@ -43,7 +43,7 @@ public final class JournalThread implements AutoCloseable {
     /**
      * Takes over the journal. Nothing happens before {@link #start}.
      *
-     * @param reserve if it is gone, there is no room, even if the journal itself would find some
+     * @param reserve if it is gone, there is no space, even if the journal itself would find some
      */
     public JournalThread(Journal journal, Reserve reserve, JournalListener listener) {
         this.journal = journal;
@@ -65,7 +65,7 @@ public final class JournalThread implements AutoCloseable {
         post(List.of(new Post.Forget(group)));
     }
 
-    /** Takes requests. One force serves those of one call, if they fit into a batch. */
+    /** Takes requests. One fsync serves those of one call, if they fit into a batch. */
     public void post(List<Post> posts) {
         if (hasFailed) return;
         arrivals.addAll(posts);
@@ -134,7 +134,7 @@ public final class JournalThread implements AutoCloseable {
     }
 
     /**
-     * Writes everything that was posted before, as far as there is room, then ends the threads and
+     * Writes everything that was posted before, as far as there is space, then ends the threads and
      * closes the journal.
      */
     @Override

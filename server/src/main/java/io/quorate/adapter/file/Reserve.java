@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Whether a disk has room for more than the journal. The store sometimes has to write its memory to
- * new files and merge files. If it finds no room then, it cannot take committed entries, and no
- * read can be answered. So the node refuses writes while some room is still left. For one thread.
+ * Detects a nearly full disk, so that free space is left for more than the journal. The store sometimes has to write its memory to
+ * new files and merge files. If it finds no space then, it cannot take committed entries, and no
+ * read can be served. So the node refuses writes while some space is still left. For one thread.
  */
 public final class Reserve {
 
     /**
-     * The room that has to be left, in bytes: enough for several flushes and a compaction in
+     * The space that has to be left, in bytes: enough for several flushes and a compaction in
      * between.
      */
     public static final long BYTES = 128L << 20;
@@ -44,14 +44,14 @@ public final class Reserve {
     /**
      * The reserve on the file system of a directory.
      *
-     * @param isOverQuota whether a quota is used up that the file system's figures do not show
+     * @param isOverQuota whether a quota is used up that the file system's statistics do not show
      */
     public static Reserve of(Path directory, BooleanSupplier isOverQuota) {
         return new Reserve(() -> isOverQuota.getAsBoolean() ? 0 : freeBytes(directory));
     }
 
     /**
-     * Whether a directory has enough room to take writes again, under every kind of quota. This is
+     * Whether a directory has enough space to take writes again, under every kind of quota. This is
      * slow: it writes a file of that size, which loses its name at once. The bytes are random,
      * because a file system may compress them.
      */
@@ -76,7 +76,7 @@ public final class Reserve {
 
     /**
      * {@code Files.getFileStore} would read the table of all mounts each time. A file system that
-     * gives no figures has a size of 0, and counts as having room.
+     * gives no statistics has a size of 0, and counts as having space.
      */
     private static long freeBytes(Path directory) {
         File place = directory.toFile();

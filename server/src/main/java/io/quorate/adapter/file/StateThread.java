@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The thread for a group's states on the disk. It does one thing after the other that would block
- * the loop. Any thread may call it. The replica's windows limit how much can wait.
+ * The thread for a group's states on the disk. It runs the tasks that would block the loop, such as flushes and snapshots, one after the other. Any thread may call it. The replica's windows limit how much can wait.
  */
 public final class StateThread implements StateWork.Place {
 
@@ -28,9 +27,9 @@ public final class StateThread implements StateWork.Place {
     /** The thread ends after this time without work, so that a quiet group needs none. */
     private static final long IDLE_SECONDS_MAX = 5;
 
-    /** A question to the shelf from outside the replica, for example for a client's snapshot. */
+    /** A task on the state directories from outside the replica, for example for a client's snapshot. */
     public interface Asking<T> {
-        /** Asks the shelf. */
+        /** Runs a task on the state directories. */
         T of(StateShelf shelf) throws IOException;
     }
 
@@ -48,7 +47,7 @@ public final class StateThread implements StateWork.Place {
                     Thread.ofPlatform().name("state").factory());
 
     /**
-     * Takes over the shelf.
+     * Takes over the state directories.
      *
      * @param fatal learns of failures that the node does not survive; it must end the process
      */
@@ -72,7 +71,7 @@ public final class StateThread implements StateWork.Place {
                     try {
                         piece.run();
                     } catch (RejectedExecutionException unheard) {
-                        // If this node is stopping, the receiver of the answer may be gone.
+                        // If this node is stopping, the receiver of the result may be gone.
                         if (!isStopping) fatal.accept(unheard);
                     } catch (IOException | RuntimeException | Error broken) {
                         fatal.accept(broken);
@@ -91,9 +90,9 @@ public final class StateThread implements StateWork.Place {
     }
 
     /**
-     * Asks the shelf.
+     * Runs a task on the state directories.
      *
-     * @param then gets the answer on this thread; empty if it failed
+     * @param then gets the result on this thread; empty if it failed
      */
     public <T> void ask(Asking<T> asking, Consumer<Optional<T>> then) {
         post(
@@ -112,7 +111,7 @@ public final class StateThread implements StateWork.Place {
 
     /**
      * Begins no more work. A restart does not need the rest, as after a loss of power. Call this
-     * before the receivers of answers end.
+     * before the receivers of results end.
      */
     public void stop() {
         isStopping = true;
@@ -121,7 +120,7 @@ public final class StateThread implements StateWork.Place {
     /**
      * Waits for the current work, which may read a whole snapshot.
      *
-     * @return whether the thread has ended; the shelf is then still open, and belongs to the caller
+     * @return whether the thread has ended; the state directories are then still open, and belong to the caller
      */
     public boolean hasEndedWithin(Duration patience) {
         stop();
@@ -135,9 +134,9 @@ public final class StateThread implements StateWork.Place {
     }
 
     /**
-     * Waits for the current work, and then flushes and closes the shelf.
+     * Waits for the current work, and then flushes and closes the state directories.
      *
-     * @return false if the work takes longer; the shelf is then still open
+     * @return false if the work takes longer; the state directories are then still open
      */
     public boolean closeShelf(Duration patience) throws IOException {
         if (!hasEndedWithin(patience)) return false;

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Passes each call to the services of the group that it names. On the loop. */
+/** Routes each call to the services of the group that it names. On the loop. */
 final class ByGroup {
 
     /** Where a call has come in. */

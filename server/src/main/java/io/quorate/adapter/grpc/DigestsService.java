@@ -17,7 +17,7 @@ import io.quorate.v1.DigestState;
 import io.quorate.v1.DigestsGrpc;
 import io.quorate.v1.MemberDigest;
 
-/** Answers what the members have reported on their states. On the loop. */
+/** Serves the state digests that the members have reported, which reveal corruption and divergence. On the loop. */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 
     private final Arrivals arrivals;

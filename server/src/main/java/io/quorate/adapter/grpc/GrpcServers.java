@@ -46,7 +46,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** This node's two listeners, for clients and for peers, on the node's one event loop. */
+/** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
 
     /** The heap for encoded events, which the watches of all groups share. */
@@ -60,7 +60,7 @@ public final class GrpcServers {
 
     /**
      * The limit on connections to the peers' port: an old and a new one for each possible member,
-     * and as many for the calls that members hand on.
+     * and as many for the calls that members forward.
      */
     private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
 
@@ -79,7 +79,7 @@ public final class GrpcServers {
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
-    /** How often calls that wait for room for their answers are checked. */
+    /** How often calls that wait for the response budget are checked. */
     private static final long ROOM_MILLIS = 2;
 
     private static final long HANDSHAKE_SECONDS_MAX = 10;
@@ -102,7 +102,7 @@ public final class GrpcServers {
     /**
      * Creates the servers without listening yet.
      *
-     * @param mailboxes take the peers' messages
+     * @param mailboxes receive the peers' messages
      * @param connectionsMax the limit on clients' connections
      */
     public GrpcServers(
@@ -275,14 +275,14 @@ public final class GrpcServers {
         return clients.getPort();
     }
 
-    /** Sets what {@code grpc.health.v1} answers: whether this node knows a leader to work with. */
+    /** Sets what {@code grpc.health.v1} reports: whether this node knows a leader to work with. */
     public void setServing(boolean isServing) {
         health.setStatus(
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
                 isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
-    /** Refuses new calls, and ends the streams of writes after their answers. */
+    /** Refuses new calls, and ends the streams of writes after their responses. */
     public void stop() {
         health.enterTerminalState();
         clients.shutdown();
@@ -291,8 +291,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Ends all open calls. It waits a short time until clients have their answers, and as long for
-     * the members that have handed calls on.
+     * Ends all open calls. It waits a short time until clients have their responses, and as long for
+     * the members that have forwarded calls.
      */
     public void stopNow(long waitMillis) {
         end(clients, waitMillis);

@@ -14,7 +14,7 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.function.Consumer;
 
-/** Gets the header for an answer, or ends the call. */
+/** Supplies the header for a response, or fails the call. */
 interface Heading {
 
     void then(StreamObserver<?> responses, Consumer<ResponseHeader> answer);

@@ -12,7 +12,7 @@ import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompactResponse;
 import io.quorate.v1.HistoryGrpc;
 
-/** Compaction of old revisions. */
+/** Serves the compaction of old revisions. */
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     private final Writes writes;

@@ -28,10 +28,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the service for keyspaces needs for those that live outside group 1. On the loop. */
+/** Places and describes the keyspaces that live outside group 1, in a group or ring of their own. On the loop. */
 final class Homes {
 
-    /** How long the answer to a deletion waits for group 1 to free the name. */
+    /** How long the response to a deletion waits for group 1 to free the name. */
     private static final long FREEING_SECONDS_MAX = 2;
 
     private final EventLoop loop;
@@ -58,7 +58,7 @@ final class Homes {
     }
 
     /**
-     * The members on which a new home is placed. Throws the call's status if none can be placed
+     * The members on which a new group or ring is placed. Throws the call's status if none can be placed
      * now.
      */
     Members ground() {
@@ -75,7 +75,7 @@ final class Homes {
     }
 
     /**
-     * Keeps room for a new home until its call is answered. Throws the call's status if the limits
+     * Reserves capacity for a new group or ring until its call is answered. Throws the call's status if the limits
      * of a member leave none, because each member holds every group and ring.
      */
     <T> StreamObserver<T> withRoom(String name, StreamObserver<T> call) {
@@ -166,7 +166,7 @@ final class Homes {
     }
 
     /**
-     * Delays the answer to a deletion until the name is free, so that the caller can use it again.
+     * Delays the response to a deletion until the name is free, so that the caller can use it again.
      */
     <T> StreamObserver<T> onceFree(StreamObserver<T> call) {
         if (group.id().isFirst()) return call;

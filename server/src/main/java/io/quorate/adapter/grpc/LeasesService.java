@@ -72,8 +72,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     /**
-     * Takes the next request only when the last one is answered, and serves it only when that
-     * answer has left. So a client that does not read has at most one answer waiting here.
+     * Takes the next request only when the last one is answered, and serves it only when that response was sent. So a client that does not read has at most one response waiting here.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {
@@ -107,7 +106,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             streams.add(this);
         }
 
-        /** Ends the stream, but only after the answer to a renewal that may be done. */
+        /** Ends the stream, but only after the response to a renewal that may be done. */
         private void refuse(Failure why) {
             isRefused = true;
             refusal = why;
@@ -130,7 +129,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             command(keep, answers(), LeasesService.this::leased);
         }
 
-        /** Passes one command's answer on, and takes the next request. */
+        /** Passes one command's response on, and takes the next request. */
         private StreamObserver<LeaseResponse> answers() {
             return new StreamObserver<>() {
                 @Override

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Takes snapshots for clients that save them, at a bounded rate. On the loop; another thread reads
+ * Serves snapshots to clients that save backups, with a rate limit. On the loop; another thread reads
  * the disk.
  */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
@@ -84,7 +84,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Bytes, Kept> kept = new LinkedHashMap<>();
 
-    /** The calls that wait for the disk, which begins no more work once the group has stopped. */
+    /** The calls that wait for the disk, which starts no more work once the group has stopped. */
     private final Set<StreamObserver<?>> atTheDisk = new LinkedHashSet<>();
 
     private Optional<Future<?>> forgetting = Optional.empty();

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Judges changes and stops of members against every group and ring. Its methods throw the call's
+ * Checks that a membership change, or stopping some members, leaves every group and ring its quorum. Its methods throw the call's
  * status if the request is invalid. On the loop.
  */
 final class MemberChecks {
@@ -58,8 +58,7 @@ final class MemberChecks {
     }
 
     /**
-     * Proposes a change unless it would stop a keyspace outside group 1. Group 1's engine has the
-     * last word on its own quorum, and on whether the change is valid.
+     * Proposes a change unless it would stop a keyspace outside group 1. Group 1's engine itself decides about its own quorum, and whether the change is valid.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         if (!first.bearings().leads()

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives up the silent leavers of a ring on an operator's word, where no replica may decide that. On
+ * Recovers a ring at an operator's request, by abandoning its leaving replicas that do not respond. No replica may decide that by itself. On
  * the loop.
  */
 final class RingRecovery {

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  *
  * @param pool reads ranges; must not be the loop
  * @param backups the rate for all clients that save snapshots
- * @param calls learns which calls clients make
- * @param pausedNanos how long what the loop reads now may have waited, because it stood still
+ * @param calls is notified of the calls that clients make
+ * @param pausedNanos how long the input that the loop reads now may have waited, because the loop was paused
  * @param refusal why this node refuses every request, if it does
  */
 public record Serving(

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Takes and reads snapshots of this node's state. Each answer arrives on another thread. */
+/** Takes and reads snapshots of this node's state. Each result arrives on another thread. */
 public interface SnapshotSource {
 
-    /** What comes of taking a snapshot. */
+    /** The result of taking a snapshot. */
     sealed interface Result {}
 
     /**
-     * @param homes those in its directory, which a backup must hold too
+     * @param homes the keyspace locations in its directory, which a backup must hold too
      */
     record Taken(Manifest manifest, List<Home> homes) implements Result {}
 
@@ -30,7 +30,7 @@ public interface SnapshotSource {
         FAILED
     }
 
-    /** Takes a snapshot of a shelf's live state, on the shelf's thread. */
+    /** Takes a snapshot of the live state, on the thread that owns the state directories. */
     static Result takeFrom(StateShelf shelf) throws IOException {
         Optional<Manifest> manifest = shelf.take();
         if (manifest.isPresent()) return new Taken(manifest.get(), shelf.homesIn(manifest.get()));

@@ -22,7 +22,7 @@ import io.quorate.v1.Role;
 import io.quorate.v1.Standing;
 import io.quorate.v1.StatusResponse;
 
-/** Describes this node and its cluster for the API. */
+/** Builds the status response, which describes this node and its cluster. */
 final class StatusDescription {
 
     private final Identity self;
@@ -132,7 +132,7 @@ final class StatusDescription {
         };
     }
 
-    /** A change of the cluster's members is complete when it is so in all groups. */
+    /** A membership change of the cluster is complete only when it is complete in all groups. */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {
             case SETTLED ->

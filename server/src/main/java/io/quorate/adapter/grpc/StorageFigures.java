@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc;
 
-/** Figures on a node's disk. Any thread may ask, and the answer is quick. */
+/** Disk statistics of one group. Any thread may read them, and that is quick. */
 public interface StorageFigures {
 
     /** The first index that the journal holds. */
@@ -9,7 +9,7 @@ public interface StorageFigures {
     /** Bytes of the journal's files. */
     long journalBytes();
 
-    /** About how long the journal currently takes to make a batch durable, in microseconds. */
+    /** About how long the journal currently takes to fsync a batch, in microseconds. */
     long journalSyncMicros();
 
     /** Bytes of the store's files. */

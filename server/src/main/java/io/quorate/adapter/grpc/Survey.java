@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have said about their groups and rings. A busy group never has all members at one
+ * What the nodes have reported about their groups and rings. A busy group never has all members at one
  * index. So a member has caught up once it has applied what was committed in the first round.
  */
 final class Survey {
@@ -89,7 +89,7 @@ final class Survey {
                                         caughtUp));
     }
 
-    /** A full replica of an older release is taken to serve. */
+    /** A full replica of an older release is assumed to be serving. */
     RingAvailability of(GroupId id, Ring ring) {
         SortedSet<NodeId> serving =
                 where(

@@ -56,7 +56,7 @@ final class Surveyor {
 
     /**
      * Passes a survey on, unless the caller has given up by then. Throws the call's status if too
-     * many are under way.
+     * many are in progress.
      *
      * @param then may throw the call's status
      */

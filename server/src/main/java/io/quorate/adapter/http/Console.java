@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The content of the console's page. It is called on the thread that serves all pages, so it must
- * not block. The answers are JSON, and may come on any thread. The messages of failures are for
+ * not block. The results are JSON, and may come on any thread. The messages of failures are for
  * people.
  */
 public interface Console {
@@ -12,7 +12,7 @@ public interface Console {
     /** The current state of the cluster. Called once a second for all open pages. */
     CompletionStage<String> moment();
 
-    /** Looks at keys and keyspaces. */
+    /** Queries keys and keyspaces. */
     CompletionStage<String> look(Question question);
 
     /** Whether the page may change keys. */
@@ -21,14 +21,14 @@ public interface Console {
     /** Changes a key. The outcome is the result, so the stage never fails. */
     CompletionStage<Outcome> change(Change change);
 
-    /** How current an answer must be. */
+    /** How current a response must be. */
     enum Freshness {
         LINEARIZABLE,
         /** The state of this node, even without a leader. */
         EVENTUAL
     }
 
-    /** A question about keys or keyspaces. Keys may be any bytes. */
+    /** A query about keys or keyspaces. Keys may be any bytes. */
     sealed interface Question {
 
         Freshness freshness();

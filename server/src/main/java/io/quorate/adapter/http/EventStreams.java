@@ -90,7 +90,7 @@ final class EventStreams {
                         loop);
     }
 
-    /** Closes connections that have not taken the last events, because their clients are gone. */
+    /** Closes connections that have not read the last events, because their clients are gone. */
     private void send(String json) {
         byte[] event = ("data: " + json + "\n\n").getBytes(StandardCharsets.UTF_8);
         for (Channel channel : List.copyOf(open)) {

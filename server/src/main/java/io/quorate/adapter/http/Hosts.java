@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Knows the names of this server. A foreign page could have its own name resolved to this address
+ * Checks the Host and Origin headers of console requests against the names of this server. A foreign page could have its own name resolved to this address
  * (DNS rebinding) and then read the console's data, but its requests carry that name. Addresses
  * cannot be misused in this way, so they are accepted.
  */

@@ -19,9 +19,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection: a request, its answer, the next request. It reads nothing while it waits for an
- * answer, so the memory of a connection is bounded. One timer runs at a time. It limits either the
- * client, which has to send a request and take the answer, or the probe, which has to give one.
+ * One connection: a request, its response, the next request. It reads nothing while it waits for a response, so the memory of a connection is bounded. One timer runs at a time. It limits either the
+ * client, which has to send a request and take the response, or the probe, which has to give one.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
@@ -39,7 +38,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean busy;
 
     /**
-     * The number of the current exchange. A late answer sees by it that its own exchange is over.
+     * The number of the current exchange. A late response uses it to detect that its own exchange is over.
      */
     private long exchange;
 
@@ -117,7 +116,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /**
-     * Continues after the client has taken an answer, so that a client that takes none gets no
+     * Continues after the client has taken a response, so that a client that takes none gets no
      * more.
      */
     private void proceed(ChannelHandlerContext context) {

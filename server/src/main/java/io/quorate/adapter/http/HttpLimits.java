@@ -6,8 +6,8 @@ import java.time.Duration;
  * Limits for HTTP clients.
  *
  * @param connectionsMax the most open connections; further ones are closed at once
- * @param probeWait how long to wait for a probe's answer
- * @param clientWait how long a client may take to send a request or to take an answer, or stay idle
+ * @param probeWait how long to wait for a probe's result
+ * @param clientWait how long a client may take to send a request or to take a response, or stay idle
  *     in between
  */
 public record HttpLimits(int connectionsMax, Duration probeWait, Duration clientWait) {
@@ -18,13 +18,13 @@ public record HttpLimits(int connectionsMax, Duration probeWait, Duration client
     /** The largest size of all headers, in bytes. Those of browsers and proxies fit easily. */
     static final int HEADER_BYTES_MAX = 8 * 1024;
 
-    /** How many requests a connection may send before the answer to an earlier one. */
+    /** How many requests a connection may send before the response to an earlier one. */
     static final int PIPELINED_MAX = 16;
 
     /** The largest body, in bytes: a value that a person has typed. */
     static final int BODY_BYTES_MAX = 64 * 1024;
 
-    /** Longer than the console may take to ask the cluster for one answer. */
+    /** Longer than the console may take to ask the cluster for one response. */
     static final Duration CONSOLE_WAIT = Duration.ofSeconds(10);
 
     /** The limits for this many connections. Orchestrators wait one second for probes. */

@@ -3,15 +3,14 @@ package io.quorate.adapter.http;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A question about the node. It must not block, because the thread that serves every HTTP request
- * asks it. A failed or late answer counts as no.
+ * A liveness or readiness check of the node. It must not block, because the thread that serves every HTTP request runs it. A failed or late check counts as no.
  */
 public interface Probe {
 
-    /** Asks. The answer may come on any thread. */
+    /** Runs the check. The result may come on any thread. */
     CompletionStage<Answer> ask();
 
-    /** The answer. */
+    /** The result of a check. */
     sealed interface Answer {
 
         /** Yes. */

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An answer before it is encoded.
+ * A response before it is encoded.
  *
  * @param status its code
  * @param contentType of the text

@@ -94,7 +94,7 @@ final class Router {
         return Reply.takesOnly("GET, HEAD", "this route takes only GET and HEAD");
     }
 
-    /** The reply if no answer came in time. A change may still be done. */
+    /** The reply if no response came in time. A change may still be done. */
     static Reply late(Request request) {
         return ConsoleChanges.isChange(path(request.uri()))
                 ? ConsoleChanges.reply(new Console.Outcome.Unknown("no answer in time"))
@@ -108,7 +108,7 @@ final class Router {
                 && console.isStream(request, path(request.uri()));
     }
 
-    /** How long to wait for an answer. */
+    /** How long to wait for a response. */
     static Duration wait(Request request, HttpLimits limits) {
         return ConsoleRoutes.isOfConsole(path(request.uri()))
                 ? HttpLimits.CONSOLE_WAIT

@@ -6,8 +6,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Shows any thread a value that only the loop may read. The loop does nothing until somebody asks.
- * If it is too busy to answer soon, the caller gets the last value.
+ * Gives any thread a value that only the loop may read. The loop does nothing until somebody asks.
+ * If it is too busy to respond soon, the caller gets the last value.
  *
  * @param <T> an immutable value
  */

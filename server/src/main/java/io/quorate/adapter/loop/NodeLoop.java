@@ -17,13 +17,13 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Drives a node's residents on one event loop. Any thread may post. On the loop itself that only
+ * The event loop that drives all replicas of a node. Any thread may post. On the loop itself that only
  * adds to a queue. The mailboxes hold client requests up to a limit, and the node's own messages,
  * which the engines' windows limit.
  */
 public final class NodeLoop implements Mailboxes {
 
-    /** How often a stop looks whether all requests are answered. */
+    /** How often a stop checks whether all requests are complete. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
@@ -89,7 +89,7 @@ public final class NodeLoop implements Mailboxes {
         return pauses.pausedNanos();
     }
 
-    /** The residents. Only the loop may use them. */
+    /** The scheduler of the replicas. Only the loop may use it. */
     public Residents residents() {
         return residents;
     }
@@ -108,8 +108,8 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /**
-     * Takes no more requests, waits until the accepted ones are answered, and stops the residents.
-     * A write that takes longer than the patience ends with an unknown outcome. Not on the loop.
+     * Takes no more requests, waits until the accepted ones are complete, and stops the replicas.
+     * A write that takes longer than the timeout ends with an unknown outcome. Not on the loop.
      */
     public void stop(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
@@ -155,12 +155,12 @@ public final class NodeLoop implements Mailboxes {
         }
     }
 
-    /** The number of arrivals that the last pass found. */
+    /** The number of inputs that the last pass found. */
     public int mailboxDepth() {
         return mailboxDepth;
     }
 
-    /** The number of requests refused because of the limit on requests in flight. */
+    /** The number of requests refused under overload, because of the limit on requests in flight. */
     public long refused() {
         return refused;
     }

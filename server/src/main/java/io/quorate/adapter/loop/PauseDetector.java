@@ -6,13 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Notices that the loop stood still. What it reads from its sockets afterwards may have waited
+ * Detects pauses of the loop, such as those of garbage collection or a suspended process. What it reads from its sockets afterwards may have waited
  * there all that time, and nothing in a call says so: its timeout begins when it is read. On the
  * loop.
  */
 final class PauseDetector {
 
-    /** A loop that has not run for this long has paused. One at rest runs every 250 ms. */
+    /** A loop that has not run for this long has paused. An idle one runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
     /** The time between two ticks. The loop reads its sockets at least once in it. */

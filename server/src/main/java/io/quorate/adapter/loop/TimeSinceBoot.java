@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * Nanoseconds since the machine was booted, including the time in which it was suspended. On Linux
  * {@link System#nanoTime} (CLOCK_MONOTONIC) stands still in that time. A leader that wakes up would
- * then answer reads under a lease that ended long ago. For one thread.
+ * then serve reads under a lease that ended long ago. For one thread.
  */
 final class TimeSinceBoot implements LongSupplier {
 

@@ -77,7 +77,7 @@ public final class CallMetrics {
         handled.computeIfAbsent(new Ended(service, method, code), this::counter).increment();
     }
 
-    /** A call with one request and one answer has ended. */
+    /** A call with one request and one response has ended. */
     public void handled(String service, String method, String code, long nanos) {
         handled(service, method, code);
         durations

@@ -9,7 +9,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * What a node's loop knows at one moment, read in one visit.
+ * The statistics of a node's groups, rings and peers at one moment, read in one task on the loop.
  *
  * @param groups its consensus groups, ascending
  * @param rings its quorum keyspaces, ascending
@@ -34,12 +34,12 @@ public record Census(List<GroupReading> groups, List<RingReading> rings, SwimSta
         return groups.stream().filter(isSo).count();
     }
 
-    /** A figure of all groups together. */
+    /** The sum of a value over all groups. */
     public long sum(ToLongFunction<GroupReading> figure) {
         return groups.stream().mapToLong(figure).sum();
     }
 
-    /** The highest figure of the groups that have one; NaN if none has. */
+    /** The highest value of the groups that have one; NaN if none has. */
     double max(ToDoubleFunction<GroupReading> figure) {
         return groups.stream()
                 .mapToDouble(figure)

@@ -5,9 +5,8 @@ import io.micrometer.core.instrument.Counter;
 import java.util.function.Supplier;
 
 /**
- * The metrics of digests, recorded once for each comparison or scrub. Safe to share between
- * threads. The gauges show the worst group. The two alarms are 1 as long as an operator has to
- * look.
+ * The metrics of corruption checks, recorded once for each comparison or scrub. Safe to share between
+ * threads. The gauges show the worst group. The two alarms are 1 as long as an operator has to investigate.
  */
 public final class DigestMetrics {
 
@@ -48,7 +47,7 @@ public final class DigestMetrics {
         return nanos == NEVER ? Double.NaN : (System.nanoTime() - nanos) / 1e9;
     }
 
-    /** Begins the record of a group. It shows in the gauges as long as the census has the group. */
+    /** Begins the record of a group. It shows in the gauges as long as the node's statistics include the group. */
     public OfGroup ofNewGroup() {
         return new OfGroup();
     }
@@ -77,7 +76,7 @@ public final class DigestMetrics {
             isDivided = false;
         }
 
-        /** A comparison found states that differ from the majority's or are damaged. */
+        /** A comparison found states that differ from the majority's or are corrupt. */
         public void differ() {
             alike();
             mismatches.increment();
@@ -89,31 +88,31 @@ public final class DigestMetrics {
             isDivided = true;
         }
 
-        /** This node's state is wrong. */
+        /** This node's state is corrupt, and was quarantined. */
         public void condemned() {
             isUnsound = true;
             repairs.condemned();
         }
 
-        /** This node has replaced its state with a sound one. */
+        /** This node has replaced its state with a healthy one. */
         public void replaced() {
             isUnsound = false;
             repairs.replaced();
         }
 
-        /** This node's state was only doubted, and is sound. */
+        /** This node's state was only suspected, and is healthy. */
         public void acquitted() {
             isUnsound = false;
         }
 
-        /** A scrub has read the whole store, and found no damage. */
+        /** A scrub has read the whole store, and found no corruption. */
         public void scrubbed(long bytes) {
             scrubs.increment();
             scrubbedBytes.increment((double) bytes);
             scrubbedNanos = System.nanoTime();
         }
 
-        /** A scrub has read the whole store, and found damage. */
+        /** A scrub has read the whole store, and found corruption. */
         public void foundRotten(long bytes) {
             scrubbed(bytes);
             rotten.increment();

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The metrics of the journal and its disk. Safe to share between threads. */
+/** The metrics of the journal (the write-ahead log) and its disk, such as fsync latency. Safe to share between threads. */
 public final class DiskMetrics {
 
     private final Timer walFsync;
@@ -76,12 +76,12 @@ public final class DiskMetrics {
                 walFsync.count(), walFsync.count(), walFsync.totalTime(TimeUnit.SECONDS));
     }
 
-    /** The disk has no room for the journal. */
+    /** The disk has no free space for the journal. */
     public void full() {
         isFull = true;
     }
 
-    /** The disk has room again. */
+    /** The disk has free space again. */
     public void roomReturned() {
         isFull = false;
     }

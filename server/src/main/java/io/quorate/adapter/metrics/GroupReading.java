@@ -17,7 +17,7 @@ public record GroupReading(
         long storeBytes,
         DigestMetrics.OfGroup digests) {
 
-    /** A busy group has about so many entries on their way when all is well. */
+    /** A busy group has about this many entries in flight when all is well. */
     private static final long LAG_ENTRIES_MAX = 1_000;
 
     /** From the worst to the best. */
@@ -30,7 +30,7 @@ public record GroupReading(
         HEALTHY
     }
 
-    /** The worst that is true of it. */
+    /** The worst condition that applies to the group. */
     public Health health() {
         if (digests.isDivided()) return Health.DIVIDED;
         if (digests.isUnsound()) return Health.UNSOUND;

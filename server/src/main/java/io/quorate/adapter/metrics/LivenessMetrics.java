@@ -49,7 +49,7 @@ public final class LivenessMetrics {
                         peer -> status.get().byDatagram().contains(peer));
     }
 
-    /** A peer has got another verdict. */
+    /** The verdict on a peer has changed. */
     public void judged(Verdict verdict) {
         switch (verdict) {
             case SUSPECT -> suspicions.increment();

@@ -3,7 +3,7 @@ package io.quorate.adapter.metrics;
 /**
  * The work that a node has done since its start.
  *
- * @param syncs the syncs of the journal
+ * @param syncs the fsyncs of the journal
  */
 public record Load(Kind reads, Kind writes, Kind syncs) {
 
@@ -11,8 +11,8 @@ public record Load(Kind reads, Kind writes, Kind syncs) {
      * One kind of work.
      *
      * @param count how often it was done
-     * @param answers how many answers that took; a pipeline answers several operations together
-     * @param seconds the total time of these answers
+     * @param answers how many responses that took; one response of a pipeline covers several operations
+     * @param seconds the total time of these responses
      */
     public record Kind(long count, long answers, double seconds) {
 

@@ -1,16 +1,16 @@
 package io.quorate.adapter.metrics;
 
 /**
- * Remembers how long the log was at earlier moments. So the number of entries that a member lacks
- * can be shown as a time and as bytes. It keeps a limited number of moments: many recent ones, and
+ * Samples the length of the log over time, to measure replication lag. So the number of entries that a member lacks
+ * can be shown as a time and as bytes. It keeps a limited number of samples: many recent ones, and
  * fewer of the older ones. Safe to share between threads.
  */
 final class LogPace {
 
-    /** The greatest number of moments. */
+    /** The greatest number of samples. */
     static final int MOMENTS_MAX = 512;
 
-    /** The least time between two moments. */
+    /** The least time between two samples. */
     static final long APART_NANOS = 50_000_000;
 
     private final long[] nanos = new long[MOMENTS_MAX];
@@ -19,7 +19,7 @@ final class LogPace {
     private int count;
     private long notedNanos;
 
-    /** Whether it is time to record another moment. */
+    /** Whether it is time to record another sample. */
     synchronized boolean isDue(long nowNanos) {
         return count == 0 || nowNanos - notedNanos >= APART_NANOS;
     }
@@ -44,7 +44,7 @@ final class LogPace {
         count++;
     }
 
-    /** Drops the moment that matters least: the one whose neighbours are closest for their age. */
+    /** Drops the sample that matters least: the one whose neighbours are closest for their age. */
     private void thinOut(long nowNanos) {
         int least = 1;
         double leastMissed = Double.MAX_VALUE;

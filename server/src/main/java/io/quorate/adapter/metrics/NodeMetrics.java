@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The metrics of a node. Most come from a {@link NodeReading} that is made once for each scrape,
+ * The Prometheus metrics of a node. Most come from a {@link NodeReading} that is made once for each scrape,
  * and cost the node nothing. The others are recorded once for each sync, batch, call or event, and
  * never for each operation. Safe to share between threads.
  */
@@ -98,7 +98,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Connects what keeps a node that answers from working.
+     * Connects the faults that keep a responsive node from working.
      *
      * @param isRefused whether the other members know it by a data directory that it has lost
      */
@@ -138,7 +138,7 @@ public final class NodeMetrics implements AutoCloseable {
      * @param members the members of the cluster
      * @param status the replica's status. The thread that runs the turns asks several times a
      *     second, so this must be quick
-     * @param now the node's reading; called once for each scrape, by the thread that scrapes
+     * @param now the node's sample; called once for each scrape, by the thread that scrapes
      */
     public void watch(
             Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeReading> now) {
@@ -155,7 +155,7 @@ public final class NodeMetrics implements AutoCloseable {
         throw new IllegalStateException("there is no node yet");
     }
 
-    /** The reading for the current scrape, or a new one. */
+    /** The sample for the current scrape, or a new one. */
     private NodeReading reading() {
         return scraped.orElseGet(source);
     }
@@ -197,12 +197,12 @@ public final class NodeMetrics implements AutoCloseable {
         proposalsFailed.increment(count);
     }
 
-    /** Reads ended without an answer. */
+    /** Reads ended without a response. */
     public void readsFailed(int count) {
         readsFailed.increment(count);
     }
 
-    /** Reads ended without an answer because this node is behind their sessions. */
+    /** Reads ended without a response because this node is behind their sessions. */
     public void sessionWaitsFailed(int count) {
         readsFailed(count);
         sessionWaitsFailed.increment(count);

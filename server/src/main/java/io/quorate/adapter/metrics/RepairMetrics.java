@@ -2,7 +2,7 @@ package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Counter;
 
-/** Counts damage and repairs. Safe to share between threads. */
+/** Counts corruption and repairs. Safe to share between threads. */
 public final class RepairMetrics {
 
     private final Counter holes;
@@ -40,17 +40,17 @@ public final class RepairMetrics {
         mended.increment();
     }
 
-    /** The state is wrong. */
+    /** The state is corrupt, and was quarantined. */
     void condemned() {
         condemned.increment();
     }
 
-    /** The state was replaced with a sound one. */
+    /** The state was replaced with a healthy one. */
     void replaced() {
         replaced.increment();
     }
 
-    /** A file arrived damaged. */
+    /** A file arrived corrupt. */
     public void fileDamaged() {
         damagedFiles.increment();
     }

@@ -11,7 +11,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The metrics that are read from a node's replicas at each scrape. Roles and places in the log are
+ * The metrics that are read from a node's replicas at each scrape. Roles and log positions are
  * those of group 1, and work is that of all groups.
  */
 final class ServerMetrics {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The figures of all stores together. NaN while none is open. */
+/** The statistics of all stores together. NaN while none is open. */
 final class StoreMetrics {
 
     private final Meters meters;

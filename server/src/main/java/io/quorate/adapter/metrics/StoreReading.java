@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The figures of the state's database.
+ * The statistics of the state's database.
  *
- * @param families its families of rows
+ * @param families its column families
  * @param cacheBytes the size of its cache's content
  * @param flushes the number of flushes under way
  * @param compactions the number of compactions under way
@@ -21,7 +21,7 @@ public record StoreReading(
         boolean isWriteStopped,
         long backgroundErrors) {
 
-    /** The figures of two databases together. They have the same families, and share one cache. */
+    /** The statistics of two databases together. They have the same families, and share one cache. */
     public StoreReading plus(StoreReading other) {
         return new StoreReading(
                 IntStream.range(0, families.size())
@@ -35,9 +35,9 @@ public record StoreReading(
     }
 
     /**
-     * A family of rows.
+     * A column family.
      *
-     * @param keys about how many it has
+     * @param keys about how many rows it has
      * @param fileBytes the size of its files
      * @param newFiles the files that are not merged yet
      * @param memtableBytes the size of data that is not in files yet

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The metrics whose series come and go. Only the thread that scrapes uses them. */
+/** The gauges whose labelled series come and go. Only the thread that scrapes uses them. */
 final class Tables {
 
     private final Meters meters;

@@ -11,8 +11,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The sum of a counter that each resident has. It keeps what ended ones had counted, because
- * Prometheus takes a counter that falls for a restart. Only the thread that scrapes uses it.
+ * The sum of a counter that each replica has. It keeps what removed replicas had counted, because
+ * Prometheus treats a falling counter as a restart. Only the thread that scrapes uses it.
  */
 final class Total<R> implements DoubleSupplier {
 

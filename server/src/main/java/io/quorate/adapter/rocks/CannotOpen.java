@@ -12,7 +12,7 @@ public final class CannotOpen extends IOException {
     public enum Reason {
         /** Another process, or another store of this one, has it open. */
         LOCKED,
-        /** Files are damaged or missing. The node has to get the state from the other members. */
+        /** Files are corrupt or missing. The node has to get the state from the other members. */
         CORRUPT,
         /** A newer release wrote it. */
         NEWER,

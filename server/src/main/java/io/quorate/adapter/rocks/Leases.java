@@ -5,8 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps RocksDB open during calls, because the process crashes if RocksDB is freed under a call.
- * All threads share it. A call takes a lease and gives it back. Closing refuses new leases, and
- * waits until all are back.
+ * All threads share it. A call acquires the guard and releases it. Closing refuses new calls, and waits until the active ones have ended.
  */
 final class Leases {
 
@@ -15,25 +14,25 @@ final class Leases {
     private final AtomicInteger out = new AtomicInteger();
     private volatile Thread closer;
 
-    /** Takes a lease. Returns false if the store is closed. */
+    /** Acquires the guard. Returns false if the store is closed. */
     boolean tryTake() {
         if (out.incrementAndGet() < CLOSED) return true;
         giveBack();
         return false;
     }
 
-    /** Takes a lease. */
+    /** Acquires the guard. */
     void take() {
         if (!tryTake()) throw new IllegalStateException("the store is closed");
     }
 
-    /** Gives a lease back. */
+    /** Releases the guard. */
     void giveBack() {
         if (out.decrementAndGet() == CLOSED) LockSupport.unpark(closer);
     }
 
     /**
-     * Refuses new leases, and waits until all are back.
+     * Refuses new calls, and waits until the active ones have ended.
      *
      * @return false if it was already closed
      */

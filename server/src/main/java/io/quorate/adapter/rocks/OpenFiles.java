@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Divides the descriptors among the stores, by how many files each has. RocksDB has a limit only
+ * Divides the file descriptors among the stores, by how many files each has. RocksDB has a limit only
  * for one database. One thread counts and divides; any thread may do the rest.
  */
 final class OpenFiles {

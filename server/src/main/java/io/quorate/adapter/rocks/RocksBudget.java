@@ -25,18 +25,18 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class RocksBudget {
 
-    /** The stores are looked at whenever this part of the memtables' memory was written. */
+    /** The stores are checked whenever this part of the memtables' memory was written. */
     private static final int LOOKS_A_FILL = 64;
 
     /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
     private static final double FILLING_PART = 0.75;
 
-    /** After a step of tidying, its thread rests so many times as long. */
+    /** After a step of manual compaction, its thread rests so many times as long. */
     private static final int RESTS_A_STEP = 9;
 
     private static final long REST_NANOS_MAX = 10_000_000_000L;
 
-    /** How often a store is asked whether its tidying is due. */
+    /** How often a store is asked whether its manual compaction is due. */
     private static final long TIDY_CHECK_NANOS = 1_000_000_000;
 
     private final RocksLimits limits;
@@ -70,7 +70,7 @@ public final class RocksBudget {
     }
 
     /**
-     * @param thread does one look at a time, and may drop one while another waits
+     * @param thread does one check at a time, and may drop one while another waits
      */
     RocksBudget(RocksLimits limits, Executor thread) {
         this.limits = limits;
@@ -136,7 +136,7 @@ public final class RocksBudget {
         thread.execute(this::look);
     }
 
-    /** Has a store {@link Tidying tidied}. Never waits. */
+    /** Schedules a store's {@link Tidying manual compaction}. Never waits. */
     void tidySoon(RocksStore store) {
         tidyAfter(store, TIDY_CHECK_NANOS);
     }

@@ -89,7 +89,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /** Copies the iterator's current row. Needs a lease. */
+    /** Copies the iterator's current row. The caller must hold the close guard. */
     void load() {
         valid = iterator.isValid();
         key = valid ? Bytes.wrap(iterator.key()) : Bytes.EMPTY;
@@ -113,7 +113,7 @@ final class RocksCursor implements StoreCursor {
     }
 
     /**
-     * How many removed or replaced rows the iterators of this thread have passed, as RocksDB counts
+     * How many removed or replaced rows the iterators of this thread have skipped, as RocksDB counts
      * them.
      */
     static long passed(RocksDB db) {
@@ -132,7 +132,7 @@ final class RocksCursor implements StoreCursor {
         }
     }
 
-    /** Frees the iterator. Needs a lease, or a closed store. */
+    /** Frees the iterator. The caller must hold the close guard, unless the store is closed. */
     void release() {
         if (released) return;
         released = true;

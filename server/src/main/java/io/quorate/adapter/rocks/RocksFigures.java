@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * RocksDB's figures.
+ * RocksDB's statistics, for metrics.
  *
- * @param families the figures of each family, in their order
+ * @param families the statistics of each family, in their order
  * @param cacheBytes the size of cached blocks, indexes and filters, with the memtables' share
  * @param flushes the number of flushes under way
  * @param compactions the number of compactions under way
@@ -30,7 +30,7 @@ public record RocksFigures(
         long backgroundErrors) {
 
     /**
-     * The figures of one family.
+     * The statistics of one family.
      *
      * @param name in lower case
      * @param keys about how many rows it has
@@ -55,7 +55,7 @@ public record RocksFigures(
                 .sum();
     }
 
-    /** The figures of a store; empty if it is closed. */
+    /** The statistics of a store; empty if it is closed. */
     static Optional<RocksFigures> of(RocksStore store) {
         return store.look(RocksFigures::read);
     }

@@ -14,7 +14,7 @@ record RocksMemory(Cache cache, WriteBufferManager memtables) {
     private static final double INDEX_PART = 0.5;
 
     /**
-     * The cache has two to the power of this many parts, by hash. By default RocksDB would make so
+     * The cache has two to the power of this many shards, by hash. By default RocksDB would make so
      * many that the filter of a large file fits into none, and every get would read it from the
      * file.
      */

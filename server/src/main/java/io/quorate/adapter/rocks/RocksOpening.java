@@ -90,7 +90,7 @@ final class RocksOpening {
         return family.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether there is a database. If there are files but no CURRENT, the database is damaged. */
+    /** Whether there is a database. If there are files but no CURRENT, the database is corrupt. */
     private static boolean exists(Path directory) throws CannotOpen {
         try {
             Files.createDirectories(directory);

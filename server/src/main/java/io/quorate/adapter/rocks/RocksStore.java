@@ -43,7 +43,7 @@ public final class RocksStore implements Store {
     /**
      * One of this many gets leaves its block in the cache. Keys that are read again are cached
      * above this store. If clients read keys evenly at random, no block is needed again soon, and
-     * making room for it costs as much as reading it. If a client reads keys in order, it still
+     * evicting another for it costs as much as reading it. If a client reads keys in order, it still
      * finds most blocks.
      */
     private static final int GETS_A_FILL = 8;
@@ -203,7 +203,7 @@ public final class RocksStore implements Store {
      * Copies all families, as they are at one moment of the call, into a new directory by links to
      * their files. First it flushes the memory of all families at once.
      *
-     * @return false if there is no room
+     * @return false if there is no free space
      */
     boolean checkpoint(Path directory) {
         if (isStoppedForSpace()) return false;
@@ -300,7 +300,7 @@ public final class RocksStore implements Store {
         tuning.budget().tidySoon(this);
     }
 
-    /** Does all {@link Tidying} that is possible now. */
+    /** Does all {@link Tidying manual compaction} that is possible now. */
     void tidy() {
         if (!isStoppedForSpace()) attempt(tidying::tidy);
     }

@@ -33,7 +33,7 @@ public final class RocksStores implements Stores {
     }
 
     /**
-     * The figures of the live database; empty if none is open. That is the one that has been open
+     * The statistics of the live database; empty if none is open. That is the one that has been open
      * for longest, because an incoming state is opened beside it.
      */
     public Optional<RocksFigures> figures() {

@@ -49,7 +49,7 @@ final class RocksTuning implements AutoCloseable {
     /** The manifest takes disk space in such steps. */
     private static final long MANIFEST_STEP_BYTES = 256 << 10;
 
-    /** The limit on open files is rounded up for each part of their table, so it has only one. */
+    /** The limit on open files is rounded up for each shard of the table cache, so it has only one. */
     private static final int OPEN_FILE_PARTS_LOG = 0;
 
     private final List<RocksObject> owned = new ArrayList<>();
@@ -113,7 +113,7 @@ final class RocksTuning implements AutoCloseable {
 
     /**
      * HISTORY only grows, in random order, and is seldom read. Levels would rewrite most of it at
-     * each compaction. Runs of equal size, merged six at a time, are rewritten seldom.
+     * each compaction. With universal compaction, runs of equal size, merged six at a time, are rewritten seldom.
      */
     private void compactByRuns(ColumnFamilyOptions options) {
         options.setCompactionStyle(CompactionStyle.UNIVERSAL)

@@ -29,7 +29,7 @@ final class RocksView implements StoreView {
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
 
-    /** A view of the current state. Needs a lease. */
+    /** A view of the current state. The caller must hold the close guard. */
     RocksView(RocksStore store, RocksDB db, Leases leases) {
         this.store = store;
         this.db = db;
@@ -65,7 +65,7 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** A cursor was closed. Needs a lease. */
+    /** A cursor was closed. The caller must hold the close guard. */
     void forget(RocksCursor cursor) {
         cursors.remove(cursor);
     }
@@ -81,7 +81,7 @@ final class RocksView implements StoreView {
         }
     }
 
-    /** Frees the snapshot and its cursors. Needs a lease, or a closed store. */
+    /** Frees the snapshot and its cursors. The caller must hold the close guard, unless the store is closed. */
     void release() {
         if (released) return;
         released = true;

@@ -17,12 +17,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The compactions of one store that RocksDB does not begin by itself. It compacts only while it is
+ * Reclaims disk space with manual compactions, which RocksDB does not begin by itself. RocksDB compacts only while it is
  * written to, so an idle store would keep the space of removed rows. And it never merges the files
  * of CHANGES, which do not overlap, so each flush would leave one more.
  *
  * <p>A family that may have garbage gets a pass: a {@link GarbageScan} in steps, with a compaction
- * of each range that is worth it. One thread at a time tidies, and any thread may report a reason.
+ * of each range that is worth it. One thread at a time compacts, and any thread may report a reason.
  */
 final class Tidying implements AutoCloseable {
 
@@ -53,7 +53,7 @@ final class Tidying implements AutoCloseable {
     /** More than RocksDB writes in one step of a compaction, before it deletes the old files. */
     private static final long STEP_BYTES_MAX = 2L << 30;
 
-    /** What tidying leaves free for flushes and the journal. */
+    /** What manual compaction leaves free for flushes and the journal. */
     private static final long FREE_BYTES_MIN = 8 << 20;
 
     private final RocksDB db;
@@ -105,7 +105,7 @@ final class Tidying implements AutoCloseable {
         return freeBytes() < SHORT_BYTES;
     }
 
-    /** A file system that gives no figures counts as having room. */
+    /** A file system that gives no statistics counts as having free space. */
     long freeBytes() {
         long free = directory.getUsableSpace();
         return free == 0 && directory.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
@@ -173,7 +173,7 @@ final class Tidying implements AutoCloseable {
                 GarbageScan.Usage range = scan.next(next);
                 if (range.isWorthCompacting()) compact(range);
                 next = range.to;
-                // History is removed from its front, so a long stretch of live rows ends the
+                // History is removed from its front, so a long run of live rows ends the
                 // search.
                 boolean isRestLive = this == changes && !range.isWorthCompacting();
                 isUnderWay = !range.isLast() && !isRestLive;
@@ -279,7 +279,7 @@ final class Tidying implements AutoCloseable {
                 .toList();
     }
 
-    /** Breaks the work off, so that the store can close. Any thread may call it. */
+    /** Cancels the work, so that the store can close. Any thread may call it. */
     synchronized void cancel() {
         if (options.isOwningHandle()) options.setCanceled(true);
     }

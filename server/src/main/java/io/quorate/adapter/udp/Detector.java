@@ -16,13 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Gives {@link Swim} a clock, a timer and its two ways. Owned by the loop. */
+/** Gives {@link Swim} a clock, a timer and its two transports. Owned by the loop. */
 public final class Detector {
 
     /** What the detector needs of its node. Called on the loop. */
     public interface Host {
 
-        /** Where the member has proved who it is. Datagrams go nowhere else, answers included. */
+        /** Where the member has proved who it is. Datagrams go nowhere else, responses included. */
         Optional<InetSocketAddress> addressOf(NodeId member);
 
         /** Sends a message on the link to the member, if that is open. */
@@ -31,7 +31,7 @@ public final class Detector {
         /** See {@link SwimInput.Tick}. */
         List<NodeId> talkers();
 
-        /** A verdict has changed. */
+        /** A member's liveness has changed. */
         void judged(SwimEffect.Judged change);
 
         /** Bytes have arrived that are no message of this cluster. */
@@ -63,7 +63,7 @@ public final class Detector {
         port.bind(loop, address);
     }
 
-    /** Takes bytes, whatever they are. */
+    /** Handles received bytes, which may be anything. */
     public void received(ByteBuffer bytes, Way way) {
         codec.decode(bytes)
                 .ifPresentOrElse(

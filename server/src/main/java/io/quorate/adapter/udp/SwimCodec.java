@@ -19,9 +19,9 @@ import java.util.zip.CRC32C;
  * The bytes of a message. Numbers are big-endian. An id or a list begins with its length in a byte.
  *
  * <pre>
- * message = CRC-32C of the rest (4), format (1), cluster (8), from, to, kind (1), probe, news
+ * message = CRC-32C of the rest (4), format (1), cluster (8), from, to, kind (1), probe, updates
  * probe   = prober, target, number (4)
- * news    = a list of: member, incarnation (4), a list of accusers
+ * updates = a list of: member, incarnation (4), a list of accusers
  * </pre>
  */
 public record SwimCodec(long clusterId) {

@@ -1,19 +1,19 @@
 package io.quorate.core.causal;
 
 /**
- * The name of one write: the seat of the replica that coordinated it, that replica's life, and a
- * counter. Each start of a replica begins a new life. So a replica whose disk went back in time
+ * A dot, the unique id of one write in a dotted version vector: the seat of the replica that coordinated it, that replica's incarnation, and a
+ * counter. Each start of a replica begins a new incarnation. So a replica whose disk went back in time
  * gives no dot twice, even if it cannot know what has happened.
  *
- * @param number 8 bits of seat, 31 of life and 24 of counter. A counter that runs over continues in
- *     the next life
+ * @param number 8 bits of seat, 31 of incarnation and 24 of counter. A counter that runs over continues in
+ *     the next incarnation
  */
 public record Dot(long number) implements Comparable<Dot> {
 
     /** The most seats that a ring can ever have. */
     public static final int SEATS_MAX = 255;
 
-    /** The number of lives of a seat. */
+    /** The number of incarnations of a seat. */
     public static final long LIVES = 1L << 31;
 
     static final long PER_LIFE = 1L << 24;
@@ -24,7 +24,7 @@ public record Dot(long number) implements Comparable<Dot> {
         if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
     }
 
-    /** The first dot of a life. */
+    /** The first dot of an incarnation. */
     public static Dot first(int seat, long life) {
         return new Dot(seat * PER_SEAT + life * PER_LIFE);
     }
@@ -41,7 +41,7 @@ public record Dot(long number) implements Comparable<Dot> {
         return new Dot(number + 1);
     }
 
-    /** As in {@code n1.10r5k2:42}: the 42nd write that n1 coordinated in that life. */
+    /** As in {@code n1.10r5k2:42}: the 42nd write that n1 coordinated in that incarnation. */
     String named(String replica) {
         return replica
                 + "."

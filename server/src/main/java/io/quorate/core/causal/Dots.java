@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * A set of dots, kept as runs. It serves as a replica's clock, a row's context and a session's
- * floor. With one run for each replica it is a version vector.
+ * A set of dots, stored as runs: a version vector that can have gaps. It serves as a replica's clock, a row's context and a session's
+ * floor. With one run for each replica it is a plain version vector.
  */
 public final class Dots {
 
     public static final Dots NONE = new Dots(new long[0]);
 
-    /** The dots with the numbers from one to before another. */
+    /** The dots from one number (inclusive) to another (exclusive). */
     public record Run(long from, long to) {
 
         public Dot first() {
@@ -25,12 +25,12 @@ public final class Dots {
             return new Dot(to - 1);
         }
 
-        /** Whether its last dot is the last that a life can have. */
+        /** Whether its last dot is the last that an incarnation can have. */
         public boolean endsALife() {
             return to % Dot.PER_LIFE == 0;
         }
 
-        /** The part of it that lies in the life of its last dot. */
+        /** The part of it that lies in the incarnation of its last dot. */
         public Run inLastLife() {
             return new Run(Math.max(from, lifeStart(to - 1)), to);
         }
@@ -80,7 +80,7 @@ public final class Dots {
         return before(seat, Dot.LIVES);
     }
 
-    /** All dots that a seat can give before a life. */
+    /** All dots that a seat can give before an incarnation. */
     public static Dots before(int seat, long life) {
         long from = seat * Dot.PER_SEAT;
         return of(List.of(new Run(from, from + life * Dot.PER_LIFE)));
@@ -194,17 +194,17 @@ public final class Dots {
         return of(runs);
     }
 
-    /** The dots of each life up to its first gap. Lost messages add no runs to this set. */
+    /** The dots of each incarnation up to its first gap. Lost messages add no runs to this set. */
     public Dots base() {
         return startingAt(Dot.PER_LIFE - 1);
     }
 
-    /** With all earlier dots of the same lives. */
+    /** With all earlier dots of the same incarnations. */
     public Dots gapless() {
         return startingAt(0);
     }
 
-    /** Moves the start of each run ahead by some dots, and then back to the start of that life. */
+    /** Moves the start of each run ahead by some dots, and then back to the start of that incarnation. */
     private Dots startingAt(long ahead) {
         boolean isAligned = true;
         for (int i = 0; i < bounds.length; i += 2) isAligned &= bounds[i] == lifeStart(bounds[i]);

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /**
  * The replicas of a quorum keyspace, as the directory has decided them.
  *
- * @param secret random bytes that seal the contexts of clients; never shown to a client
+ * @param secret random bytes that sign the contexts of clients; never shown to a client
  * @param edition grows with each change
  * @param seats one for each replica that the ring has ever had. Dots name them by index
  */
@@ -23,7 +23,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
 
     public static final int SECRET_BYTES = 16;
 
-    /** More editions than a ring's seats allow. So a restored ring is newer than all before it. */
+    /** More versions than a ring's seats allow. So a restored ring is newer than all before it. */
     private static final long RESTORE_EDITIONS = 4L * Dot.SEATS_MAX;
 
     /** A seat passes through these in order, and may skip some. */
@@ -31,7 +31,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
         /** It still merges the rows of the others. */
         NEW,
         FULL,
-        /** It is no member any more, and only hands over what it has. */
+        /** It is no member any more, and only hands off its rows. */
         LEAVING,
         GONE;
 
@@ -50,7 +50,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     }
 
     /**
-     * A new ring on some of the members. Its secret is the draw of the {@link Placement}.
+     * A new ring on some of the members. Its secret is the random input of the {@link Placement}.
      *
      * @throws IllegalArgumentException with a message for users, if there are too few members
      */
@@ -148,12 +148,12 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
         return nodes;
     }
 
-    /** The stage of a seat. One that only a later edition has is new. */
+    /** The stage of a seat. One that only a later version has is new. */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }
 
-    /** Whether this is a later edition of the same ring. */
+    /** Whether this is a later version of the same ring. */
     public boolean follows(Ring earlier) {
         return edition > earlier.edition
                 && secret.equals(earlier.secret)

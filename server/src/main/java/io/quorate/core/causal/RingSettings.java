@@ -1,11 +1,11 @@
 package io.quorate.core.causal;
 
 /**
- * What the creator of a quorum keyspace chose.
+ * The N, R, W and conflict resolution of a quorum keyspace, as its creator chose them.
  *
  * @param copies the number of replicas, N
  * @param r how many replicas answer a read that names no number
- * @param w how many replicas force a write that names no number
+ * @param w how many replicas fsync a write that names no number
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 

@@ -68,7 +68,7 @@ public record Row(List<Sibling> siblings, Dots context) {
         return keeping(sibling -> !sibling.isDelete()).siblings;
     }
 
-    /** Whether a stored row has something that a replica will not need for ever. */
+    /** Whether a stored row has a tombstone: a delete, or a context without siblings. It is pruned later. */
     public boolean hasRemains() {
         return siblings.isEmpty() ? !context.isEmpty() : values().size() < siblings.size();
     }

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Turns contexts into bytes for clients, and back. A context that was forged, or that belongs to
+ * Signs causal contexts for clients, and verifies those that come back. A context that was forged, or that belongs to
  * another key or keyspace, would supersede writes that nobody has seen. So each carries the first
  * half of an HMAC-SHA-256 (RFC 2104) of its key and its dots. For one thread.
  */
@@ -46,7 +46,7 @@ public final class Seal {
         return to.raw(Bytes.wrap(tag(key, to.done()))).done();
     }
 
-    /** The context, if this ring has sealed these bytes for this key. */
+    /** The context, if this ring has signed these bytes for this key. */
     public Optional<Dots> open(Bytes key, Bytes sealed) {
         int end = sealed.size() - TAG_BYTES;
         if (end < 0) return Optional.empty();

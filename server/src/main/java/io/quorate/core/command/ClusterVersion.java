@@ -10,8 +10,7 @@ package io.quorate.core.command;
  * releases come to the same state while a cluster is upgraded, and a member can go back to its old
  * release until the version is raised.
  *
- * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is
- * told it.
+ * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is notified of it.
  *
  * <p>{@code docs/storage.md} has the table of what each version brought.
  */
@@ -23,7 +22,7 @@ public final class ClusterVersion {
     /** The version that brought the directory, and groups beside the first. */
     public static final int WITH_GROUPS = 3;
 
-    /** The version whose members answer the probes of the failure detector. */
+    /** The version whose members respond to the probes of the failure detector. */
     public static final int WITH_PROBES = 3;
 
     /** The version that brought what operators need to repair groups and rings. */

@@ -31,17 +31,17 @@ public sealed interface Command {
     record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
             implements Change {
 
-        /** One that lives as long as a lease. */
+        /** A put of a key that lives as long as a lease. */
         public Put(int keyspace, Bytes key, Bytes value, long lease, Previous previous) {
             this(keyspace, key, value, lease, 0, previous);
         }
 
-        /** One under no lease. */
+        /** A put without a lease. */
         public Put(int keyspace, Bytes key, Bytes value, Previous previous) {
             this(keyspace, key, value, 0, previous);
         }
 
-        /** One under no lease that does not ask for the previous version. */
+        /** A put without a lease that does not ask for the previous version. */
         public Put(int keyspace, Bytes key, Bytes value) {
             this(keyspace, key, value, Previous.LEFT_OUT);
         }
@@ -87,7 +87,7 @@ public sealed interface Command {
     /** Renews a client's time to live. */
     record KeepClient(long client) implements Command {}
 
-    /** Removes a client from the table, with all its kept outcomes. */
+    /** Removes a client from the table, with all its cached outcomes. */
     record ForgetClient(long client) implements Command {}
 
     /**
@@ -95,7 +95,7 @@ public sealed interface Command {
      *
      * @param client the client's id
      * @param sequence the change's own number among the client's, from 1
-     * @param lowestUnanswered the client has received the answers to all changes below this
+     * @param lowestUnanswered the client has received the responses to all changes below this
      *     sequence; at most {@code sequence}
      * @param change a {@link Write} in its encoded form
      */
@@ -137,7 +137,7 @@ public sealed interface Command {
     /**
      * Creates a keyspace.
      *
-     * @param name one that {@link Keyspaces#whyInvalidName} does not object to
+     * @param name one that {@link Keyspaces#whyInvalidName} accepts
      */
     record CreateKeyspace(String name, Keyspace.Replication replication, KeyspaceLimits limits)
             implements Command {}
@@ -165,7 +165,7 @@ public sealed interface Command {
     record Clock(long nanos) implements Command {}
 
     /**
-     * Advances the time of the log like {@link Clock}, and ends due leases, up to the limit of one
+     * Advances the time of the log like {@link Clock}, and expires due leases, up to the limit of one
      * entry. Leases that clients hold end first. Exists since cluster version 2.
      *
      * @param nanos as in {@link Clock}
@@ -186,7 +186,7 @@ public sealed interface Command {
     record CompareDigests(DigestReports reports) implements Command {}
 
     /**
-     * Records whose state the operator keeps. It holds until the division ends, and changes nothing
+     * Records whose state the operator keeps. It holds until the divergence ends, and changes nothing
      * if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
      */
     record KeepState(NodeId member) implements Command {}

@@ -266,7 +266,7 @@ public final class CommandCodec {
         throw new InvariantViolation("a client's command is no change: " + bytes);
     }
 
-    /** By which rules an encoded command is done. */
+    /** The rules by which an encoded command is applied. */
     public static Rules rules(Bytes command) {
         return command.size() <= FLAGS_AT || (command.at(FLAGS_AT) & BY_RULES_OF_VERSION_2) == 0
                 ? Rules.OF_VERSION_1
@@ -279,7 +279,7 @@ public final class CommandCodec {
                 || (command.size() > FLAGS_AT && OperationCodec.hasRanges(command.at(1)));
     }
 
-    /** The same encoded command, to be done by the newest rules that a cluster understands. */
+    /** The same encoded command, to be applied by the newest rules that a cluster understands. */
     public static Bytes byRulesOf(int clusterVersion, Bytes command) {
         if (clusterVersion < 2) return command;
         byte[] flagged = command.toArray();
@@ -289,7 +289,7 @@ public final class CommandCodec {
 
     /**
      * Whether what an encoded command does depends on the time of the log, so that a {@link
-     * Command.Clock} should stand right before it.
+     * Command.Clock} should come right before it.
      */
     public static boolean dependsOnTime(Bytes command) {
         if (command.size() <= 2) return false;
@@ -317,7 +317,7 @@ public final class CommandCodec {
     }
 
     /**
-     * Whether an encoded command is a {@link Command.CompareDigests}: its digest is asked for, so a
+     * Whether an encoded command is a {@link Command.CompareDigests}: the digest after it is needed, so a
      * batch ends with it.
      */
     public static boolean comparesDigests(Bytes command) {

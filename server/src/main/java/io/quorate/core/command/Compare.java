@@ -53,7 +53,7 @@ public record Compare(Keys keys, Test test) {
         }
     }
 
-    /** A demand on one version. */
+    /** A test of one version. */
     public sealed interface Test {
 
         /** On one of its numbers. */
@@ -63,7 +63,7 @@ public record Compare(Keys keys, Test test) {
         record Value(Relation relation, Bytes operand) implements Test {}
     }
 
-    /** Whether the demand holds of a version; empty: of an absent key. */
+    /** Whether the test holds for a version. An empty one stands for an absent key. */
     public boolean holds(Optional<Version> found) {
         return switch (test) {
             case Test.Number(Field field, Relation relation, long operand) ->

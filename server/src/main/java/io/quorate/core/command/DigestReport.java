@@ -4,7 +4,7 @@ import io.quorate.core.NodeId;
 
 import java.util.Optional;
 
-/** One member's report on its state after an entry. */
+/** One member's report for a corruption check: the digest of its state after an entry. */
 public record DigestReport(NodeId node, Weight weight, Said said) {
 
     /** Whether the member counts in the search for a majority. */
@@ -22,12 +22,12 @@ public record DigestReport(NodeId node, Weight weight, Said said) {
         /**
          * The member has found rows that differ from what it wrote.
          *
-         * @param kept the digest that the member kept while it applied entries, which its state
+         * @param kept the digest that the member maintained while it applied entries, which its state
          *     should have; in the log from {@link ClusterVersion} 2 on
          */
         record Damaged(Optional<Comes> kept) implements Said {
 
-            /** Damage without a kept digest. */
+            /** Corruption without an expected digest. */
             public Damaged() {
                 this(Optional.empty());
             }

@@ -27,7 +27,7 @@ public record DigestReports(long index, List<DigestReport> all) {
     private static final int DAMAGED = 1;
     private static final int COMES = 2;
 
-    /** Damaged, and what the state should come to. */
+    /** Corrupt, followed by the digest that the state should have. */
     private static final int DAMAGED_AND_KEPT = 3;
 
     private static final int LEARNER = 4;

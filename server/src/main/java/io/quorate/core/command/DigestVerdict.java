@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The verdict that follows from all members' reports on their states. All replicas reach the same
+ * The verdict of a corruption check, which follows from all members' digest reports. All replicas reach the same
  * one.
  */
 public sealed interface DigestVerdict {
@@ -21,10 +21,10 @@ public sealed interface DigestVerdict {
     record Alike() implements DigestVerdict {}
 
     /**
-     * Some states are wrong or damaged.
+     * Some states are wrong or corrupt.
      *
      * @param nodes the members with these states
-     * @param majority the members whose states are undamaged and agree with the majority; empty if
+     * @param majority the members whose states are intact and agree with the majority; empty if
      *     no majority is known
      */
     record Unsound(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
@@ -36,10 +36,9 @@ public sealed interface DigestVerdict {
     record Divided() implements DigestVerdict {}
 
     /**
-     * Whether a change of the voters leaves enough sound states. Most of the new voters must not be
+     * Whether a change of the voters leaves enough healthy states. Most of the new voters must not be
      * known to have a bad state, because a state can only be replaced by that of a majority. A
-     * change is also allowed if it removes only voters with bad states. While the states are
-     * divided, every change is allowed, because nobody can tell which are bad.
+     * change is also allowed if it removes only voters with bad states. While the states have diverged, every change is allowed, because nobody can tell which are bad.
      *
      * @param now the voters without the change
      * @param next the voters after the change
@@ -58,11 +57,11 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Judges reports. The kept digest of a damaged member counts in the search for a majority,
-     * because the member computed it while it applied entries, and not from the damaged rows. But
-     * no member may copy a damaged state.
+     * Judges reports. The expected digest of a corrupt member counts in the search for a majority,
+     * because the member computed it while it applied entries, and not from the corrupt rows. But
+     * no member may copy a corrupt state.
      *
-     * <p>A known division lasts until a majority is known to agree. Silence of one of the differing
+     * <p>A known divergence lasts until a majority is known to agree. Silence of one of the differing
      * members does not end it.
      *
      * @param wereDivided whether the last verdict was {@link Divided}
@@ -104,7 +103,7 @@ public sealed interface DigestVerdict {
                 : said;
     }
 
-    /** Whether most voters should have the same state, even if some of them have damaged rows. */
+    /** Whether most voters should have the same state, even if some of them have corrupt rows. */
     private static boolean hasMajority(Map<Said, Integer> votes, int voters) {
         return votes.entrySet().stream()
                 .anyMatch(

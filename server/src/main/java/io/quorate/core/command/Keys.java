@@ -15,7 +15,7 @@ public sealed interface Keys {
      * The live keys of a half-open range.
      *
      * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key behind the range; empty for none
+     * @param endOrEmpty the key after the range; empty for none
      */
     record Range(int keyspace, Bytes start, Bytes endOrEmpty) implements Keys {
 

@@ -31,8 +31,8 @@ public final class Limits {
     public static final int APPLY_BYTES_MAX = 4 << 20;
 
     /**
-     * A batch ends once its entries have looked at this many bytes of rows. Entries of a few bytes
-     * may delete, read and answer megabytes each.
+     * A batch ends once its entries have touched this many bytes of rows. Entries of a few bytes
+     * may delete, read and return megabytes each.
      */
     public static final int APPLY_WORK_BYTES_MAX = 4 << 20;
 
@@ -46,7 +46,7 @@ public final class Limits {
     public static final int TXN_DEPTH_MAX = 4;
 
     /**
-     * How many keys in ranges one entry may look at. Apply depends on it, so it must never change.
+     * How many keys in ranges one entry may read. Apply depends on it, so it must never change.
      */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
@@ -57,7 +57,7 @@ public final class Limits {
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     /**
-     * How many bytes of versions one entry may look at for any purpose, from cluster version 2 on.
+     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on.
      * A slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
      */
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
@@ -99,15 +99,15 @@ public final class Limits {
     public static final int REMOVED_KEYS_MAX = 1_000;
 
     /**
-     * How many due leases and attached keys one entry ends. That takes some tens of milliseconds.
+     * How many due leases and attached keys one entry expires. That takes some tens of milliseconds.
      * Apply depends on it, so it must never change.
      */
     public static final int DUE_KEYS_MAX = 2_000;
 
-    /** How many unanswered changes a client may have. Their outcomes are kept. */
+    /** How many unacknowledged changes a client may have. Their outcomes are cached. */
     public static final int UNANSWERED_MAX = 1_024;
 
-    /** The largest outcome that is kept, in its encoded form, in bytes. */
+    /** The largest outcome that is cached, in its encoded form, in bytes. */
     public static final int OUTCOME_BYTES_MAX = 64 << 10;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -115,7 +115,7 @@ public final class Limits {
     /** The shortest time to live of a lease, and of a client. */
     public static final long TTL_NANOS_MIN = NANOS_PER_SECOND;
 
-    /** The longest. */
+    /** The longest time to live. */
     public static final long TTL_NANOS_MAX = 30 * 24 * 3_600 * NANOS_PER_SECOND;
 
     private Limits() {}

@@ -31,7 +31,7 @@ public sealed interface Objection {
      */
     record FutureRevision(long revision, long newest) implements Objection {}
 
-    /** An objection that concerns a keyspace. */
+    /** A rejection that concerns a keyspace. */
     sealed interface OfKeyspace extends Objection {}
 
     /** There is no such keyspace: it was never created, or is deleted. */
@@ -89,7 +89,7 @@ public sealed interface Objection {
      */
     record TooManyLeases(int max) implements Objection {}
 
-    /** There is no such client: it was never registered, or has expired, or was forgotten. */
+    /** There is no such client: it was never registered, or has expired, or was unregistered. */
     record UnknownClient(long client) implements Objection {}
 
     /**
@@ -103,19 +103,19 @@ public sealed interface Objection {
     record OtherChange(long sequence) implements Objection {}
 
     /**
-     * The client has confirmed that it received the answer, so the answer is no longer kept.
+     * The client has confirmed that it received the response, so the response is no longer cached.
      *
-     * @param lowest the lowest sequence whose answer is kept
+     * @param lowest the lowest sequence whose response is cached
      */
     record AlreadyAnswered(long lowest) implements Objection {}
 
-    /** The change already took effect, but its answer was too large to keep. */
+    /** The change already took effect, but its response was too large to cache. */
     record AnswerNotKept() implements Objection {}
 
     /**
-     * The client has more unanswered changes than the table keeps for one client.
+     * The client has more unacknowledged changes than the table keeps for one client.
      *
-     * @param max the most unanswered changes of one client
+     * @param max the most unacknowledged changes of one client
      */
     record TooManyUnanswered(int max) implements Objection {}
 

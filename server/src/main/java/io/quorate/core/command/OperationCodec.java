@@ -24,7 +24,7 @@ final class OperationCodec {
 
     private static final int NO_FLAGS = 0;
 
-    /** Of puts and deletes: the answer contains the previous version. */
+    /** Of puts and deletes: the response contains the previous version. */
     private static final int PREVIOUS = 1;
 
     /** Of puts: a lease comes first. */
@@ -43,7 +43,7 @@ final class OperationCodec {
     private static final int SELECTED = 4;
 
     /**
-     * Of reads, in place of the lower flags: the content of the answer, by its position in the
+     * Of reads, in place of the lower flags: the content of the response, by its position in the
      * list.
      */
     private static final List<Query.Content> CONTENTS =

@@ -47,7 +47,7 @@ public sealed interface Outcome {
             implements Outcome {}
 
     /**
-     * A transaction was done.
+     * A transaction was executed.
      *
      * @param revision the transaction's own revision; if it changed nothing, the revision before it
      * @param branch the list that was executed

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The encoding in which the table of clients keeps outcomes. */
+/** The encoding in which the table of clients caches outcomes. */
 public final class OutcomeCodec {
 
     private static final int PUT = 1;

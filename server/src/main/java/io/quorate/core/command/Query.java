@@ -3,7 +3,7 @@ package io.quorate.core.command;
 /**
  * A read within a transaction. It sees the effects of the earlier operations.
  *
- * @param limit how many keys to answer or count, at least 1
+ * @param limit how many keys to return or count, at least 1
  * @param filter selects keys by their revisions
  * @param order the order of the keys; it does not matter if they are only counted
  */
@@ -11,7 +11,7 @@ public record Query(
         Keys keys, long limit, Content content, Selection.Filter filter, Selection.Order order)
         implements Operation {
 
-    /** The content of the answer for each key. */
+    /** The content of the response for each key. */
     public enum Content {
         /** Everything. */
         VALUES,

@@ -1,5 +1,5 @@
 /**
- * What the state machine can be asked and what it answers: commands, outcomes, their limits, and
+ * The requests and responses of the state machine: commands, outcomes, their limits, and
  * their encoded forms. It must not know how a command is applied. Of {@code core.store} it uses
  * only the encoding of numbers and bytes.
  *

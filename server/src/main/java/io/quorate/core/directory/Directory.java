@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The homes of all keyspaces that do not live in group 1, and the zones of the members.
+ * The locations of all keyspaces that do not live in group 1, and the zones of the members.
  *
  * @param edition grows with each change, so that a node can tell the newer of two directories
  * @param last the highest number that a group has ever got
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record Directory(long edition, GroupId last, List<Home> homes, Zones zones) {
 
-    /** The most homes. A node with its default memory and file descriptors can hold so many. */
+    /** The greatest number of locations. A node with its default memory and file descriptors can hold so many. */
     public static final int HOMES_MAX = 100;
 
     /**
@@ -33,19 +33,19 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
      */
     private static final int RESTORE_JUMP = 1_000;
 
-    /** That of a cluster with group 1 alone. */
+    /** The directory of a cluster with group 1 alone. */
     public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of(), Zones.NONE);
 
     public Directory {
         homes = List.copyOf(homes);
     }
 
-    /** The home with this number. */
+    /** The location with this number. */
     public Optional<Home> find(GroupId group) {
         return homes.stream().filter(home -> home.group().equals(group)).findAny();
     }
 
-    /** The home of the keyspace with this name. */
+    /** The location of the keyspace with this name. */
     public Optional<Home> named(String name) {
         return homes.stream().filter(home -> home.keyspace().name().equals(name)).findAny();
     }
@@ -55,12 +55,12 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
         return !group.isFirst() && group.compareTo(last) <= 0 && find(group).isEmpty();
     }
 
-    /** Whether there is no room for another home. */
+    /** Whether there is no capacity for another location. */
     public boolean isFull() {
         return homes.size() >= HOMES_MAX || last.value() == Integer.MAX_VALUE;
     }
 
-    /** With one more home, which gets the next number. */
+    /** With one more location, which gets the next number. */
     public Directory with(Keyspace keyspace, Route route) {
         var home = new Home(new GroupId(last.value() + 1), keyspace, route);
         return new Directory(
@@ -70,7 +70,7 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
                 zones);
     }
 
-    /** Without the home of a keyspace; this directory if it has none. */
+    /** Without the location of a keyspace; this directory if it has none. */
     public Directory without(int keyspace) {
         List<Home> left = homes.stream().filter(home -> home.keyspace().id() != keyspace).toList();
         return left.size() == homes.size() ? this : new Directory(edition + 1, last, left, zones);
@@ -87,12 +87,12 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
         return next.equals(homes) ? this : new Directory(edition + 1, last, next, zones);
     }
 
-    /** With other zones. They move no home. */
+    /** With other zones. They move no keyspace. */
     public Directory in(Zones others) {
         return others.equals(zones) ? this : new Directory(edition + 1, last, homes, others);
     }
 
-    /** The directory of a restored cluster. Ids that come back keep their zones until they tell. */
+    /** The directory of a restored cluster. Ids that come back keep their zones until they report new ones. */
     public Directory restored() {
         var unused =
                 new GroupId(

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * How a group follows the members of group 1. Its leader may know an old membership of group 1. So
+ * Computes the membership changes that keep a group in sync with the members of group 1. Its leader may know an old membership of group 1. So
  * it only takes steps that the cluster never takes back: it adds a node, gives it a vote, or
  * removes a node that the cluster has removed. A node that is only missing stays. Addresses may go
  * back, but links use those of group 1.

@@ -19,13 +19,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What one consensus group has to work with. The measure is a quorum for an election, which is
+ * Decides whether a consensus group keeps its quorum through a stop or a membership change. The measure is a quorum for an election, which is
  * never smaller than one for a write: a group that cannot elect ends with its leader.
  *
  * @param voters at least one
  * @param jointVoters the second set of voters while two decide together, else empty
  * @param writeQuorum as in {@link Members}
- * @param up the nodes that answer, and whose disks take writes
+ * @param up the nodes that respond, and whose disks take writes
  * @param caughtUp those of them that have what the group has committed
  */
 public record GroupAvailability(

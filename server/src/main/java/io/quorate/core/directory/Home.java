@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record Home(GroupId group, Keyspace keyspace, Route route) {
 
-    /** The same home in a restored cluster, which has other members. */
+    /** The same location in a restored cluster, which has other members. */
     Home restored() {
         return switch (route) {
             case Route.InGroup old ->

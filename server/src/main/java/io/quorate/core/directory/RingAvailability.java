@@ -18,14 +18,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What one ring has to work with. The measure is the keyspace's own R and W.
+ * Decides whether a ring stays available through a stop or a membership change. The measure is the keyspace's own R and W.
  *
- * @param up the nodes that answer, and whose disks take writes
+ * @param up the nodes that respond, and whose disks take writes
  * @param serving those of them that count toward R and W
  */
 public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId> serving) {
 
-    /** Safe if R and W replicas serve without some nodes, and none of those still hands over. */
+    /** Safe if R and W replicas serve without some nodes, and none of those still transfers its keys. */
     public Impact ofStop(Set<NodeId> stopped) {
         if (Collections.disjoint(ring.holders(), stopped)) return Impact.safe("is not concerned");
         SortedSet<NodeId> leavers = among(among(ring.at(Ring.Stage.LEAVING), stopped), up);
@@ -85,7 +85,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * A serving replica gives silent leavers up. Copies that went with earlier removals count too,
+     * A serving replica gives up on leaving replicas that do not respond. Copies that went with earlier removals count too,
      * until their successors have joined.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {

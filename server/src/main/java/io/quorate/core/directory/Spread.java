@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.ToIntFunction;
 
-/** How leaders spread over the voters: none leads two groups more than another. */
+/** The rule for leader balancing: no voter leads two groups more than another. */
 public final class Spread {
 
-    /** One node should hand a group over to another. */
+    /** One node should transfer the leadership of a group to another. */
     public record Move(NodeId from, NodeId to) {}
 
     private Spread() {}

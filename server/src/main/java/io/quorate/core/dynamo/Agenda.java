@@ -9,10 +9,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The work that the machine has put off: until the end of the step, or until some time. */
+/** The machine's timers, and the work that it has deferred to the end of the step. */
 final class Agenda {
 
-    /** One piece of work at most, which can be replaced or called off. */
+    /** One piece of work at most, which can be replaced or cancelled. */
     final class Timer {
         private final long order = timersMade++;
         private long dueNanos;

@@ -1,6 +1,6 @@
 package io.quorate.core.dynamo;
 
-/** Counts what goes into one page. The first row always fits. */
+/** Limits the rows and bytes of one page. The first row always fits. */
 public final class Allowance {
 
     private final int rowsMax;

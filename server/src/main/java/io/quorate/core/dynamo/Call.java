@@ -10,6 +10,9 @@ import java.util.OptionalInt;
 
 /** A client's request. The caller checks the sizes of keys and values, and the machine the rest. */
 public sealed interface Call {
+    /** The longest time that a request waits for the writes that its session requires. */
+    long SESSION_WAIT_NANOS = 500_000_000;
+
 
     Terms terms();
 
@@ -23,11 +26,11 @@ public sealed interface Call {
 
         /** With the longest wait for the session. */
         public Terms(OptionalInt quorum, long timeoutNanos, Session session) {
-            this(quorum, timeoutNanos, session, Site.SESSION_WAIT_NANOS);
+            this(quorum, timeoutNanos, session, SESSION_WAIT_NANOS);
         }
     }
 
-    /** When a read answers. */
+    /** Whether a read waits for its read repair. */
     enum Repair {
         /** If R is a majority: once every later read of R replicas must find what it shows. */
         CONFIRMED,

@@ -7,7 +7,7 @@ import io.quorate.core.causal.RingSettings;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Checks the calls of clients, and hands them to the parts that read and write. */
+/** Validates client requests, and dispatches them to the read and write paths. */
 final class Calls {
 
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;

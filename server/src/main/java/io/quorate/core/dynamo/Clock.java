@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a replica knows of all writes of its ring.
+ * The node clock: a replica's version vector over all writes of its ring.
  *
  * @param seen the dots whose effect is in its rows
  * @param listed those of them whose keys it can still look up
@@ -28,7 +28,7 @@ public record Clock(Dots seen, Dots listed, Dots closed, Dots pruned, Dots stray
         strays = strays.beyond(seen);
     }
 
-    /** The dots that another replica can only get by a walk over all rows. */
+    /** The dots that another replica can only get by a full sync over all rows. */
     Dots unlisted() {
         return seen.without(listed).without(closed);
     }
@@ -65,7 +65,7 @@ public record Clock(Dots seen, Dots listed, Dots closed, Dots pruned, Dots stray
 
     /**
      * The closed dots that must have been given, and so were lost with a disk: those before a
-     * surviving dot of their life, and those with which a run of a session's floor ends.
+     * surviving dot of their incarnation, and those with which a run of a session's floor ends.
      */
     Dots lost(Dots floor) {
         List<Dots.Run> lost = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Closes the gaps that past lives and former replicas leave in the clock, so that it keeps one run
+ * Closes the gaps that past incarnations and former replicas leave in the clock, so that it keeps one run
  * for each seat. A write in a closed gap would count as deleted. So every member must have said,
- * for several beats in a row, that it has none.
+ * for several ticks in a row, that it has none.
  */
 final class Closing {
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Exchanges reports with each other holder, at every beat until the two agree. */
+/** The first step of anti-entropy: exchanges clock reports with each other holder, at every tick until the two agree. */
 final class Comparing {
 
     /** The least time between two comparisons for waiting sessions. */
@@ -27,8 +27,8 @@ final class Comparing {
     private final Map<NodeId, Dots> vouched = new TreeMap<>();
 
     /**
-     * For how many beats each member has owed an answer. A pause of this process is one beat. Until
-     * the ring is forced nobody is asked or heard, so nobody owes one.
+     * For how many ticks each member has owed a response. A pause of this process is one tick. Until
+     * the ring is synced no reports are sent or accepted, so nobody owes one.
      */
     private final Map<NodeId, Integer> silence = new TreeMap<>();
 
@@ -87,7 +87,7 @@ final class Comparing {
                 && its.digest() == own.digest();
     }
 
-    /** Compares with all other holders before the next beat. */
+    /** Compares with all other holders before the next tick. */
     void hurry() {
         if (hurried.isSet() || site.is(Condition.OUTSIDE)) return;
         hurried.set(HURRY_NANOS, () -> site.peers().forEach(this::ask));

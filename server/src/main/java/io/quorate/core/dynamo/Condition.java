@@ -1,6 +1,6 @@
 package io.quorate.core.dynamo;
 
-/** What a member can do for a ring. */
+/** The state of a member in a ring, which decides what it may do. */
 public enum Condition {
     /** A replica that counts toward R and W. */
     SERVING,
@@ -8,8 +8,8 @@ public enum Condition {
     JOINING,
     /** A holder that has found a bad row, and checks all its rows before it joins again. */
     DAMAGED,
-    /** A former replica, which only hands over what it has. */
+    /** A former replica, which only hands off its rows. */
     LEAVING,
-    /** No replica. It passes requests on, and keeps hints. */
+    /** No replica. It forwards requests, and stores hints. */
     OUTSIDE
 }

@@ -12,8 +12,8 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, forces it, and only then
- * sends its row to the other replicas. If the disk takes too long, the row goes out unforced, and
+ * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, fsyncs it, and only then
+ * sends its row to the other replicas. If the disk takes too long, the row goes out unsynced, and
  * the others' copies make up W. Otherwise one hung disk would fail all writes that it had taken.
  */
 final class Coordinating {
@@ -214,7 +214,7 @@ final class Coordinating {
     }
 
     /**
-     * Adds a dot to a session's floor. The earlier lives of this seat go in too, so that the floor
+     * Adds a dot to a session's floor. The earlier incarnations of this seat go in too, so that the floor
      * does not grow by a run with each restart, unless that could hide a lost write in it.
      */
     private Session after(Session session, Dot dot) {

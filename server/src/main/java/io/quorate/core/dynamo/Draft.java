@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The state with all edits, including those that are not forced yet. Later writes build on it. Only
- * the state that is {@linkplain #shown shown} may leave this member.
+ * The write buffer: the state with all edits, including those that are not synced yet. Later writes build on it. Only
+ * the state that is {@linkplain #shown durable} may leave this member.
  */
 final class Draft {
 
@@ -57,7 +57,7 @@ final class Draft {
         this.effects = effects;
     }
 
-    /** The ledger of the stored rows. */
+    /** The metadata of the stored rows. */
     Ledger shown() {
         return shown;
     }
@@ -91,7 +91,7 @@ final class Draft {
         change(next, List.of(), 0);
     }
 
-    /** Makes edits of about this size, which a crash keeps or loses together with their ledger. */
+    /** Makes edits of about this size, which are atomic with their metadata. */
     void change(Ledger next, List<Edit> edits, long bytes) {
         if (isLastOpen && batches.getLast().bytes + bytes > limits.pageBytes()) seal();
         if (!isLastOpen) batches.add(new Batch());
@@ -106,7 +106,7 @@ final class Draft {
         }
     }
 
-    /** Runs an action when all edits so far are forced and shown. */
+    /** Runs an action when all edits so far are durable and applied to the store. */
     void onceKept(Runnable action) {
         if (batches.isEmpty()) {
             agenda.soon(action);

@@ -5,13 +5,13 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Dots;
 import io.quorate.core.causal.Row;
 
-/** One change of what {@link Rows} shows. */
+/** One change to the {@link Rows}. */
 public sealed interface Edit {
 
     /** Replaces a stored row. {@link Row#NONE} stands for no row. */
     record SetRow(Bytes key, Row after) implements Edit {}
 
-    /** The row of a key has no remains any more. */
+    /** The row of a key has no tombstone any more. */
     record DropRemains(Bytes key) implements Edit {}
 
     /** Removes a row that cannot be read. */

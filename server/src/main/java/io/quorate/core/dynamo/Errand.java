@@ -2,7 +2,7 @@ package io.quorate.core.dynamo;
 
 import java.util.function.Consumer;
 
-/** The checked terms of a call, and where its reply goes. */
+/** The validated options of a request, its deadline, and the callback for its reply. */
 record Errand(
         int quorum,
         long deadlineNanos,
@@ -11,7 +11,7 @@ record Errand(
         Consumer<Reply> answer) {
 
     Errand {
-        sessionWaitNanos = Math.clamp(sessionWaitNanos, 0, Site.SESSION_WAIT_NANOS);
+        sessionWaitNanos = Math.clamp(sessionWaitNanos, 0, Call.SESSION_WAIT_NANOS);
     }
 
     /** How long it may wait from now on for what its session demands. */

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds the coordinator of a write: this member if it can, or else another replica. Once a replica
+ * Forwards a write to its coordinator: this member if it can, or else another replica. Once a replica
  * has been sent the write, silence is no reason to try the next one, because the write would get
  * two dots. So a write goes only to a replica that has just answered, if need be to a probe.
  */
 final class Forwarding {
 
-    /** For this long after an answer, a replica is sent writes without a probe. */
+    /** For this long after a response, a replica is sent writes without a probe. */
     private static final long TRUST_NANOS = 100_000_000;
 
     /** After this time the other replicas are probed too. */
@@ -36,7 +36,7 @@ final class Forwarding {
         new Attempt(write, context, errand).next();
     }
 
-    /** Takes a replica's answer to a read, and tells whether that read was a probe. */
+    /** Takes a replica's response to a read, and tells whether that read was a probe. */
     boolean fetched(NodeId from, long id) {
         Attempt attempt = probing.get(id);
         if (attempt != null && attempt.candidates.contains(from)) {

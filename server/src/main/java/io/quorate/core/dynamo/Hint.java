@@ -5,7 +5,7 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Row;
 
 /**
- * A filled row that a member outside the ring keeps for a silent replica.
+ * A hint for hinted handoff: a filled row that a member outside the ring stores for an unreachable replica.
  *
  * @param keptMillis when, by the wall clock of that member
  */

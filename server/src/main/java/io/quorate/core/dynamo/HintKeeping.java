@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Keeps rows for silent replicas, and offers them at each beat (Dynamo, section 4.6). */
+/** Hinted handoff: stores rows for unreachable replicas, and offers them at each tick (Dynamo, section 4.6). */
 final class HintKeeping {
 
     private static final long KEEP_MILLIS = 3 * 3_600_000;
@@ -23,7 +23,7 @@ final class HintKeeping {
         this.draft = site.draft;
     }
 
-    /** A hint that finds no room is dropped. Anti-entropy does its work. */
+    /** A hint for which there is no space is dropped. Anti-entropy does its work. */
     void keep(NodeId from, Message.KeepHint ask) {
         var hint = new Hint(ask.hint(), ask.key(), ask.row(), site.wallMillis());
         if (changing.contains(hint.id()) || hint.id().seat() >= site.ring().seats().size()) return;

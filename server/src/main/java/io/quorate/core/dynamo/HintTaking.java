@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fetches this replica's hints: after anti-entropy, from one member at a time, and at its own pace.
+ * The receiving side of hinted handoff. Fetches this replica's hints after anti-entropy, from one member at a time, and at its own pace.
  * A hint is merged like any row, so a late one revives nothing.
  */
 final class HintTaking {

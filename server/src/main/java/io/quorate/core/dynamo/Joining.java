@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides whose rows this replica walks, one peer at a time. A replica that is new or has lost
- * writes serves when it has walked every other holder. It then has each acknowledged write of which
+ * Bootstraps a replica: decides with which peers it runs a full sync, one at a time. A replica that is new or has lost writes serves when it has run one with every other holder. It then has each acknowledged write of which
  * any copy is left, whatever W that write had.
  */
 final class Joining {
@@ -19,7 +18,7 @@ final class Joining {
     private final Merging merging;
     private final Comparing comparing;
 
-    /** The peers that were walked since the last loss. */
+    /** The peers with which a full sync has completed since the last loss. */
     private final Set<NodeId> walked = new TreeSet<>();
 
     /** The peers that had the same clock and other values. */
@@ -70,7 +69,7 @@ final class Joining {
         }
     }
 
-    /** Ends a walk that is no longer needed, begins one that is, or begins to serve. */
+    /** Ends a full sync that is no longer needed, begins one that is, or begins to serve. */
     void look() {
         walk.filter(current -> !needs(current.peer())).ifPresent(Walk::giveUp);
         if (isWalking() || !site.takesRows()) return;

@@ -6,7 +6,7 @@ import io.quorate.core.causal.Ring;
 
 import java.util.OptionalInt;
 
-/** What a member stores about its rows. It changes in one batch with them. */
+/** The metadata that a member stores about its rows. It changes in one batch with them. */
 public record Ledger(Ring ring, Standing standing, Clock clock, Totals totals, Burden burden) {
 
     /** How far the rows can be trusted. */
@@ -22,10 +22,10 @@ public record Ledger(Ring ring, Standing standing, Clock clock, Totals totals, B
         record Damaged() implements Standing {}
     }
 
-    /** What the member keeps for others. */
+    /** The change list and the hints that the member stores for other replicas. */
     public record Burden(long changesBytes, long hints, long hintBytes) {}
 
-    /** That of an empty store. A founder serves at once, so a new keyspace waits for nobody. */
+    /** The metadata of an empty store. An initial replica serves at once, so a new keyspace waits for nobody. */
     public static Ledger first(Ring ring, NodeId self) {
         int seat = ring.seatOf(self).orElse(Dot.SEATS_MAX);
         boolean isFounder = seat < ring.settings().copies();
@@ -47,15 +47,15 @@ public record Ledger(Ring ring, Standing standing, Clock clock, Totals totals, B
                 .anyMatch(seat -> standing.equals(new Standing.Joined(seat)));
     }
 
-    /** That of a store from a backup. Its rows are all that the restored ring has. */
+    /** The metadata of a store from a backup. Its rows are all that the restored ring has. */
     public Ledger restored(Ring restored) {
         boolean isDamaged = standing instanceof Standing.Damaged;
         return with(restored).with(isDamaged ? standing : new Standing.Joined(Dot.SEATS_MAX));
     }
 
     /**
-     * Under a later ring. The first replicas after a restore all begin with the rows of the backup,
-     * so they serve at once, like founders. Any later one may have missed writes.
+     * The metadata under a later ring. The first replicas after a restore all begin with the rows of the backup,
+     * so they serve at once, like initial replicas. Any later one may have missed writes.
      */
     Ledger under(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

@@ -6,7 +6,7 @@ import io.quorate.core.engine.PeerMessage;
 
 import java.util.Optional;
 
-/** A message, with the edition of the ring that its sender knows. */
+/** A message, with the version of the ring that its sender knows. */
 public record Letter(long edition, Message message) implements PeerMessage {
 
     private static final int OVERHEAD_BYTES = 64;
@@ -14,7 +14,7 @@ public record Letter(long edition, Message message) implements PeerMessage {
     private static final int DOT_BYTES = 2 * Long.BYTES;
 
     /**
-     * What a member answers whose part in the ring does not run. Other questions are asked again,
+     * The response of a member whose part in the ring is not running. Other requests are retried,
      * but silence would leave the outcome of a write unknown.
      */
     public Optional<Letter> refusal() {

@@ -6,9 +6,8 @@ import io.quorate.core.causal.Dots;
 import java.util.Optional;
 
 /**
- * Gives this replica's dots. A life is numbered by the second in which it begins, or higher if the
- * replica knows of such a life already. So the wall clock matters only to a disk that has
- * forgotten.
+ * Allocates this replica's dots. An incarnation is numbered by the second in which it begins, or higher if the
+ * replica knows of such an incarnation already. So the wall clock matters only to a disk that has lost data.
  */
 final class Lives {
 
@@ -39,8 +38,8 @@ final class Lives {
     }
 
     /**
-     * Whether a restart would begin a later life than that of a dot, and so not give it again: the
-     * disk has a dot of that life, or its second is over.
+     * Whether a restart would begin a later incarnation than that of a dot, and so not give it again: the
+     * disk has a dot of that incarnation, or its second is over.
      */
     boolean outlastsACrash(Dot dot) {
         return byClock() > dot.life()
@@ -55,7 +54,7 @@ final class Lives {
         given = given.with(dot);
     }
 
-    /** A life lasts while the clock has exactly those of its dots that this process gave. */
+    /** An incarnation lasts while the clock has exactly those of its dots that this process gave. */
     private void renew() {
         Clock clock = site.draft.clock();
         Dots own = Dots.ofSeat(site.seat());

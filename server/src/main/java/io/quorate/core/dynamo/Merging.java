@@ -9,7 +9,7 @@ import io.quorate.core.causal.RowCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes rows, and keeps the clock true: it takes a dot only together with the row of its key. */
+/** Merges rows, and keeps the clock consistent with them: the clock takes a dot only together with the row of its key. */
 final class Merging {
 
     /** A row and some clocks must fit into a message and into a journal batch, both of 8 MiB. */
@@ -40,7 +40,7 @@ final class Merging {
     }
 
     /**
-     * A walk has merged the keys before this one with a holder that has this clock. A key that both
+     * A full sync has merged the keys before this one with a holder that has this clock. A key that both
      * lack has no row to remember that, and a third replica could bring its deleted value back.
      */
     void walked(Dots clock, Bytes upTo) {
@@ -48,7 +48,7 @@ final class Merging {
         walkedUpTo = upTo;
     }
 
-    /** The drafted row of a key, filled. */
+    /** The buffered row of a key, filled. */
     Row row(Bytes key) {
         return fill(key, draft.row(key));
     }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What the members say to each other about a ring. An answer has the id of its question. */
+/** The peer messages of a ring. A response has the id of its request. */
 public sealed interface Message {
 
     /** Dropped if its sender knows an older ring, so that former replicas find no quorum. */
     sealed interface Fenced extends Message {}
 
-    /** Dropped unless both have forced the same ring, and so all writes of earlier ones. */
+    /** Dropped unless both have synced the same ring, and so all writes of earlier ones. */
     sealed interface InStep extends Message {}
 
     /**
@@ -56,7 +56,7 @@ public sealed interface Message {
                     counting,
                     timeoutNanos,
                     session,
-                    Site.SESSION_WAIT_NANOS,
+                    Call.SESSION_WAIT_NANOS,
                     !context.isEmpty());
         }
 
@@ -78,10 +78,10 @@ public sealed interface Message {
     /** Merge a whole filled row, of a write or of a repair. */
     record Merge(long id, Bytes key, Row row) implements Fenced {}
 
-    /** A serving replica has forced the row. */
+    /** A serving replica has synced the row. */
     record Merged(long id) implements Message {}
 
-    /** Show rows to a read whose session demands these dots. */
+    /** Send rows for a read whose session demands these dots. */
     record Fetch(long id, Span span, Dots demand) implements Fenced {}
 
     /** The rows, and the writes that are known to be lost. */
@@ -100,7 +100,7 @@ public sealed interface Message {
     /** Some wanted dots with their keys, the rows of those keys, and the wanted closed dots. */
     record Missing(SortedMap<Dot, Bytes> changes, Page page, Dots closed) implements Fenced {}
 
-    /** Send the rows from this key on. A walk begins with no bytes. */
+    /** Send the rows from this key on, for a full sync. It begins with no bytes. */
     record Walk(long id, Bytes from) implements InStep {}
 
     record Walked(long id, Page page, Dots closed) implements Fenced {}
@@ -112,7 +112,7 @@ public sealed interface Message {
     /** The sender has hints for the receiver. */
     record HintsWait() implements Message {}
 
-    /** Drop these hints, which are forced here, and send the next. */
+    /** Drop these hints, which are synced here, and send the next. */
     record TakeHints(List<Hint.Id> taken) implements Message {}
 
     /** A page of hints; an empty one if none are left. */

@@ -7,10 +7,10 @@ import io.quorate.core.causal.RingChange;
 
 import java.util.List;
 
-/** Asks the directory for the next step of a change of the ring, at each beat until it is made. */
+/** Proposes the next step of a ring's membership change to the directory, at each tick until it is made. */
 final class Moving {
 
-    /** A removed member that is silent for so many beats is given up, with what only it has. */
+    /** A removed member that is silent for so many ticks is given up, with what only it has. */
     private static final int SILENT_BEATS_MAX = 4;
 
     private final Site site;

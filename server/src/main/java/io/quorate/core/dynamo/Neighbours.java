@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** The other members, and which of them to ask first. No promise depends on this being right. */
+/** The other members, and which of them to ask first. No guarantee depends on this being right. */
 final class Neighbours {
 
     private final NodeId self;

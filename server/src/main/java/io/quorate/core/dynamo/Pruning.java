@@ -5,8 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dots;
 
 /**
- * Drops what this replica keeps for others, once all have forced it or it takes too much room: the
- * keys of dots, and what is left of deleted rows. A replica that still lacks it needs a walk.
+ * Garbage-collects tombstones and the change list (the keys of dots), once all replicas have synced the writes or the list takes too much space. A replica that still lacks them needs a full sync.
  */
 final class Pruning {
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Anti-entropy by dots: gets the rows of the writes that a peer has reported and this replica
- * lacks. One page is under way at a time, and the next is asked for when it is forced.
+ * lacks. One page is in flight at a time, and the next is asked for when it is synced.
  */
 final class Pulling {
 
@@ -21,7 +21,7 @@ final class Pulling {
     private final Comparing comparing;
     private final Agenda.Timer patience;
 
-    /** Writes whose rows were too large. They wait for the next beat, and let the others pass. */
+    /** Writes whose rows were too large. They wait for the next tick, and let the others pass. */
     private Dots postponed = Dots.NONE;
 
     private int turn;
@@ -41,7 +41,7 @@ final class Pulling {
         postponed = Dots.NONE;
     }
 
-    /** Asks the next peer that has something, unless a page is under way. */
+    /** Asks the next peer that has something, unless a page is in flight. */
     void look() {
         if (isBusy() || !site.is(Condition.SERVING) || !site.takesEdits()) return;
         List<NodeId> peers = site.peers();
@@ -65,7 +65,7 @@ final class Pulling {
         look();
     }
 
-    /** A page is true whenever it comes, so a late one is merged too. */
+    /** A page is valid whenever it arrives, so a late one is merged too. */
     void take(NodeId from, Message.Missing missing) {
         if (!site.takesRows()) return;
         SortedMap<Bytes, Dots> writes = new TreeMap<>();

@@ -9,8 +9,8 @@ import io.quorate.core.causal.Ring;
 import java.util.List;
 
 /**
- * One member's part in a ring, whether or not it is a replica. This class only dispatches, and
- * keeps the rule of editions. {@link Calls} leads to the parts that serve clients, and {@link
+ * The Dynamo protocol's state machine for one member of a ring, whether or not it is a replica. This class only dispatches, and
+ * checks the ring version of each message. {@link Calls} leads to the parts that serve clients, and {@link
  * #beat} to those that work in the background.
  */
 public final class QuorumMachine implements Machine<RingInput, RingEffect> {
@@ -34,8 +34,8 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
     private final HintTaking hintTaking;
 
     /**
-     * @param ledger that of the rows
-     * @param seed differs from start to start, so that no answer to an earlier process is taken
+     * @param ledger the metadata of the rows
+     * @param seed differs from start to start, so that no response to an earlier process is taken
      */
     public QuorumMachine(
             NodeId self,
@@ -90,7 +90,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         return site.takeEffects();
     }
 
-    /** Work that meets a rotten row ends there. Whoever waits for it has a deadline. */
+    /** Work that meets a corrupt row ends there. Whoever waits for it has a deadline. */
     private void run(Runnable work) {
         try {
             work.run();
@@ -143,7 +143,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         comparing.ringChanged();
     }
 
-    /** Rings spread with the letters, so a member needs no directory to learn of a change. */
+    /** Rings spread with the messages, so a member needs no directory to learn of a change. */
     private void receive(NodeId from, Letter letter) {
         Message message = letter.message();
         int age = Long.compare(site.ring().edition(), letter.edition());
@@ -197,7 +197,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         pulling.look();
     }
 
-    /** Each part that is not done asks for another beat. */
+    /** Each part that is not done asks for another tick. */
     private void beat() {
         moving.look();
         joining.look();
@@ -214,7 +214,7 @@ public final class QuorumMachine implements Machine<RingInput, RingEffect> {
         site.agenda.arm(alarm);
     }
 
-    /** Whether an orderly stop still has to wait for this ring. */
+    /** Whether a graceful shutdown still has to wait for this ring. */
     public boolean isDraining() {
         return shutdown.isUnderWay();
     }

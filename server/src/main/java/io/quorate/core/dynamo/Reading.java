@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Gathers the pages of R replicas, and of more if a session demands it. It needs no rows of its
+ * Coordinates quorum reads: gathers the pages of R replicas, and of more if a session demands it. It needs no rows of its
  * own, so any member can do it.
  */
 final class Reading {
@@ -89,7 +89,7 @@ final class Reading {
             }
         }
 
-        /** Sees to it that so many replicas have been asked. */
+        /** Ensures that so many replicas have been asked. */
         void ask(int count) {
             List<NodeId> able = site.neighbours.alive(site.ring().replicas());
             able.removeAll(declined);

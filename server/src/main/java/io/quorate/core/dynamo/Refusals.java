@@ -1,6 +1,6 @@
 package io.quorate.core.dynamo;
 
-/** The sentences with which requests are refused. */
+/** The errors with which a ring refuses requests. */
 final class Refusals {
 
     static final Reply.Refused BEHIND =

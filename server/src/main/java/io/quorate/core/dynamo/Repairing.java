@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Merges the pages of one read, repairs the replicas that answered with less, and answers. A write
+ * Read repair: merges the pages of one read, repairs the stale replicas, and responds. A write
  * that only one replica has could be read once and then be gone. So a confirmed read answers when N
  * - R + 1 replicas have what it shows: any R replicas then include one of them.
  */
@@ -31,7 +31,7 @@ final class Repairing {
     private Dots seen = Dots.NONE;
     private boolean isConfirmed = true;
 
-    /** The repairs that the answer waits for, and one more until all rows are merged. */
+    /** The repairs that the response waits for, and one more until all rows are merged. */
     private int open = 1;
 
     Repairing(

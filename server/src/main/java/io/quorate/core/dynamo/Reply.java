@@ -8,7 +8,7 @@ import io.quorate.core.causal.Sibling;
 import java.util.List;
 import java.util.Optional;
 
-/** The one answer to a {@link Call}. */
+/** The one response to a {@link Call}. */
 public sealed interface Reply {
 
     /** How a write can end. */
@@ -20,8 +20,8 @@ public sealed interface Reply {
      * @param context supersedes this write and what it superseded, but no other sibling
      * @param superseded how many values it superseded at its coordinator
      * @param siblings how many values the key then had there
-     * @param replicas those that have forced it, the coordinator first
-     * @param hints the other members that have forced a hint of it
+     * @param replicas those that have synced it, the coordinator first
+     * @param hints the other members that have synced a hint of it
      */
     record Receipt(
             Dot dot,
@@ -31,13 +31,13 @@ public sealed interface Reply {
             List<NodeId> replicas,
             List<NodeId> hints) {}
 
-    /** W copies of the write are forced. */
+    /** W copies of the write are synced. */
     record Done(Receipt receipt, Session session) implements OfWrite {}
 
     /**
      * The write may show now, later or never.
      *
-     * @param receipt if its coordinator has forced it. A retry with that context replaces it
+     * @param receipt if its coordinator has synced it. A retry with that context replaces it
      */
     record Unknown(String why, Optional<Receipt> receipt) implements OfWrite {}
 
@@ -67,7 +67,7 @@ public sealed interface Reply {
     record Item(Bytes key, List<Sibling> values, Bytes context) {}
 
     /**
-     * A replica answered with less than the others, and was sent the merged row.
+     * A read repair: a replica was stale, and was sent the merged row.
      *
      * @param lacked the writes that it had not seen
      * @param outdated the superseded values that it still had

@@ -5,13 +5,13 @@ import io.quorate.core.causal.RingChange;
 
 import java.util.List;
 
-/** What a {@link QuorumMachine} asks of its driver. */
+/** What a {@code QuorumMachine} asks of its driver. */
 public sealed interface RingEffect {
 
-    /** Force these together, then apply them, and then say {@link RingInput.Kept}. */
+    /** Fsync these together, then apply them, and then report {@link RingInput.Kept}. */
     record Keep(List<Edit> edits, Ledger ledger) implements RingEffect {}
 
-    /** A letter may be lost or overtaken, but must not arrive twice. */
+    /** A message may be lost or overtaken, but must not arrive twice. */
     record Send(NodeId to, Letter letter) implements RingEffect {}
 
     record Answer(long ticket, Reply reply) implements RingEffect {}
@@ -19,6 +19,6 @@ public sealed interface RingEffect {
     /** Ask the directory for a change. */
     record Propose(RingChange change) implements RingEffect {}
 
-    /** Tell the operator. */
+    /** Write a line to the operator's log. */
     record Note(String sentence) implements RingEffect {}
 }

@@ -1,10 +1,10 @@
 package io.quorate.core.dynamo;
 
 /**
- * The sizes of one member's part in a ring.
+ * The size limits of one member's part in a ring.
  *
  * @param pageRows the most rows of a page, which bounds the time that one step takes
- * @param pageBytes the most bytes of a page or of edits that are kept together, unless one row is
+ * @param pageBytes the most bytes of a page or of edits that are persisted together, unless one row is
  *     larger. A journal entry has at most half as much again
  * @param gapsMax the runs of a clock above which only anti-entropy adds more, because every write
  *     copies the clock

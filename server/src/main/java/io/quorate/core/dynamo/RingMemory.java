@@ -7,7 +7,7 @@ import io.quorate.core.Share;
  *
  * @param unkept for edits that wait for the journal or the store
  * @param held for the rows of open requests
- * @param letters for those that wait for a turn; further ones are dropped
+ * @param letters for messages that wait for a turn; further ones are dropped
  */
 public record RingMemory(Share unkept, Share held, Share letters) {
 

@@ -33,7 +33,7 @@ public record RingStatus(
         List<Peer> peers,
         Map<Count, Long> counts) {
 
-    /** The status of a member with this ledger. Kinds that were not counted are 0. */
+    /** The status of a member with this metadata. Kinds that were not counted are 0. */
     public static RingStatus of(
             Ledger ledger, Condition condition, List<Peer> peers, Map<Count, Long> counted) {
         Map<Count, Long> counts = new EnumMap<>(Count.class);
@@ -62,15 +62,15 @@ public record RingStatus(
     public record Peer(NodeId node, Optional<Condition> condition, long lacks, boolean isAhead) {}
 
     public enum Count {
-        /** Rows that reads sent to replicas that had answered with less. */
+        /** Rows that reads sent to stale replicas. */
         READ_REPAIRS,
         /** Rows that anti-entropy changed here. */
         ROWS_PULLED,
-        /** Completed walks over all rows of another holder. */
+        /** Completed full syncs over all rows of another holder. */
         WALKS,
         HINTS_KEPT,
         HINTS_DELIVERED,
-        /** Hints that expired or found no room. */
+        /** Hints that expired or found no space. */
         HINTS_DROPPED,
         /** Completed checks of all rows. */
         SCRUBS,

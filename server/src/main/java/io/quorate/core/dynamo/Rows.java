@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The port through which the machine reads what it has been told is kept. No method returns more
+ * The port through which the machine reads its durable rows, changes and hints. No method returns more
  * than a page. A row that cannot be read is never reported as absent, which would mean deleted.
  */
 public interface Rows {
 
-    /** A stored row is not what was written. */
+    /** A stored row is corrupt: it fails its checksum. */
     final class Rotten extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -35,27 +35,27 @@ public interface Rows {
     /**
      * A row as it is stored, or {@link Row#NONE}.
      *
-     * @throws Rotten if it is
+     * @throws Rotten if the row is corrupt
      */
     Row row(Bytes key);
 
     /**
      * The first rows of a span, as a page with this clock.
      *
-     * @throws Rotten if one of them is
+     * @throws Rotten if one of them is corrupt
      */
     Page page(Span span, Dots seen);
 
     /** The keys of the first of some listed dots. */
     SortedMap<Dot, Bytes> changes(Dots listed);
 
-    /** The first keys, from this one on, whose rows have {@linkplain Row#hasRemains remains}. */
+    /** The first keys, from this one on, whose rows have {@linkplain Row#hasRemains tombstones}. */
     List<Bytes> remains(Bytes from);
 
     /** The size of all rows read so far. Small requests can meet large rows. */
     long bytesRead();
 
-    /** Whether a disk that is full still has room for deletes. */
+    /** Whether a disk that is full still has space for deletes. */
     default boolean hasRoomForDeletes() {
         return true;
     }

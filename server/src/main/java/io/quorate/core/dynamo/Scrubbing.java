@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks all rows against their checksums and totals. Clocks do not see rot, and a row that has
- * vanished reads as deleted. So a damaged replica gives up its clock, and with it every claim that
+ * Scrubs for corruption: checks all rows against their checksums and totals. Clocks do not reveal corruption, and a row that has
+ * vanished reads as deleted. So a corrupt replica gives up its clock, and with it every claim that
  * a key is deleted. It keeps its good rows, which may be the only copies.
  */
 final class Scrubbing {
@@ -21,7 +21,7 @@ final class Scrubbing {
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * How long the result of a scrub is good enough for a walk. A walker that has turned to other
+     * How long the result of a scrub is good enough for a full sync. A requester that has turned to other
      * peers meanwhile must find it fresh when it comes back.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Answers those who ask this member for rows, or give it one. Only forced rows leave it. */
+/** Serves the requests of peers that read or merge rows. Only durable rows leave this member. */
 final class Serving {
 
     private final Site site;
@@ -65,7 +65,7 @@ final class Serving {
         site.send(from, new Message.Missing(changes, page, wanted.within(clock().closed())));
     }
 
-    /** A walk would spread every vanished row as a delete, so a scrub comes first. */
+    /** A full sync would spread every vanished row as a delete, so a scrub comes first. */
     void walk(NodeId from, Message.Walk walk) {
         if (!site.isSound() || !site.peers().contains(from)) return;
         if (walk.from().isEmpty() && !scrubbing.isFresh()) {

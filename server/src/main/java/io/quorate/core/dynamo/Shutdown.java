@@ -3,14 +3,14 @@ package io.quorate.core.dynamo;
 import io.quorate.core.NodeId;
 
 /**
- * An orderly stop. From its beginning on this replica refuses new writes and the reads of others.
+ * A graceful shutdown. From its beginning on this replica refuses new writes and the reads of others.
  * It is over when the writes that it took are answered, and no member can still send it one.
  */
 final class Shutdown {
 
     /**
-     * How long after an answer a write may still come from the member that got it: the time for
-     * which {@link Forwarding} trusts an answer, and a slow round trip.
+     * How long after a response a write may still come from the member that got it: the time for
+     * which {@link Forwarding} trusts a response, and a slow round trip.
      */
     private static final long LINGER_NANOS = 500_000_000;
 
@@ -47,7 +47,7 @@ final class Shutdown {
         openWrites--;
     }
 
-    /** A member was sent an answer on which it may send writes. */
+    /** A member was sent a response on which it may send writes. */
     void answered(NodeId member) {
         if (member.equals(site.self)) return;
         hasAnswered = true;

@@ -13,17 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What all parts of one member's machine share: its state, its time, and its ways to act. */
+/** What all parts of one member's machine share: its state, its time, and its effects. */
 final class Site {
 
-    /** How often the work in the background is looked at, as long as there is any. */
+    /** How often background work runs, as long as there is any. */
     static final long BEAT_NANOS = 1_000_000_000;
 
-    /** After this time a question that may be repeated is asked again. */
+    /** After this time an idempotent request is sent again. */
     static final long RESEND_NANOS = 200_000_000;
-
-    /** How long a request waits for what its session demands. */
-    static final long SESSION_WAIT_NANOS = 500_000_000;
 
     /** The pause between two pages of local work, in which the loop serves clients. */
     static final long PAUSE_NANOS = 10_000_000;
@@ -88,7 +85,7 @@ final class Site {
         return neighbours.others(ring().holders());
     }
 
-    /** A turn for the worse counts at once, and one for the better when it is forced. */
+    /** A change for the worse counts at once, and one for the better when it is synced. */
     Condition condition() {
         Condition drafted = draft.ledger().condition(self);
         Condition shown = draft.shown().condition(self);
@@ -185,7 +182,7 @@ final class Site {
         return ++lastId;
     }
 
-    /** Asks for one more beat. A ring at rest has none. */
+    /** Schedules one more tick. An idle ring has none. */
     void stir() {
         long now = agenda.nowNanos();
         if (!nextBeat.isSet()) nextBeat.set(Alarm.nextBeat(now, BEAT_NANOS) - now, beat);

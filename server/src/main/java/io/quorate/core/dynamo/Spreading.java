@@ -14,15 +14,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Sends a row to the replicas that lack it, until enough have forced it or the time is up. */
+/** Replicates a row to the replicas that lack it, until enough have synced it or the time is up. */
 final class Spreading {
 
-    /** What a spread is taken to cost besides its row. */
+    /** What a replication is taken to cost besides its row. */
     private static final int OVERHEAD_BYTES = 512;
 
     record Goal(int copies, Call.Counting counting, long timeoutNanos) {}
 
-    /** Who has forced the row. */
+    /** Who has synced the row. */
     record Copies(List<NodeId> replicas, List<NodeId> hints, boolean areEnough) {}
 
     private final Site site;
@@ -33,14 +33,14 @@ final class Spreading {
     }
 
     /**
-     * Spreads the row of a write. This replica is among those that have it, unless its disk is
+     * Replicates the row of a write. This replica is among those that have it, unless its disk is
      * slow.
      */
     void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Spread(key, row, Optional.of(dot), goal, then).begin(have);
     }
 
-    /** Spreads a row that a read has merged, and that some replicas have already. */
+    /** Replicates a row that a read has merged, and that some replicas have already. */
     void repair(Bytes key, Row row, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Spread(key, row, Optional.empty(), goal, then).begin(have);
     }
@@ -86,7 +86,7 @@ final class Spreading {
             judge();
         }
 
-        /** Each pause is twice the one before, so that a slow replica is not buried. */
+        /** Each pause is twice the one before, so that a slow replica is not flooded. */
         private void send(Predicate<NodeId> isSilent, long pauseNanos) {
             List<NodeId> lacking = site.ring().replicas();
             lacking.removeAll(replicas);
@@ -112,7 +112,7 @@ final class Spreading {
             if (areEnough()) end();
         }
 
-        /** A replica and its successor are one copy, and so are a hint and its keeper's row. */
+        /** A replica and its successor are one copy, and so are a hint and its holder's row. */
         private boolean areEnough() {
             replicas.retainAll(site.ring().replicas());
             hints.removeAll(replicas);

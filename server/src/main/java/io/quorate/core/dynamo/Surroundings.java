@@ -5,7 +5,7 @@ import io.quorate.core.causal.Ring;
 
 import java.util.List;
 
-/** What a node tells its part in a ring: before the first turn, and after each change. */
+/** An update about the cluster, which a node gives to a ring before the first turn, and after each change. */
 public sealed interface Surroundings {
 
     /** The ring in the node's directory. An older one than the machine knows has no effect. */

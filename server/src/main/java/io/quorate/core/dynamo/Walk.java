@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Anti-entropy by keys: merges all rows of one peer in key order, including those that it lacks,
+ * Anti-entropy by keys, a full sync (a "walk" in messages and metrics): merges all rows of one peer in key order, including those that it lacks,
  * and then takes the clock that the peer had at the start. Nothing is overwritten, because this
  * replica may have the only copy of a write.
  */
 final class Walk {
 
-    /** How often a page is asked for before the walk is given up. */
+    /** How often a page is asked for before the full sync is given up. */
     private static final int TRIES_MAX = 6;
 
     enum End {

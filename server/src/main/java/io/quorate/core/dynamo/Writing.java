@@ -9,7 +9,7 @@ import io.quorate.core.causal.Sibling;
 
 import java.util.Optional;
 
-/** What a put or a delete does to the row of its coordinator. */
+/** Applies a put or a delete to the coordinator's own row, and enforces the limits on siblings. */
 final class Writing {
 
     /**
@@ -48,7 +48,7 @@ final class Writing {
         this.lives = lives;
     }
 
-    /** Gives a write its dot, unless there is no room for it. */
+    /** Gives a write its dot, unless the row is full. */
     Optional<Written> draft(Message.Coordinate write) {
         return lives.next().flatMap(dot -> draft(write, dot));
     }

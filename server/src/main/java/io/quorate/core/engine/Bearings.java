@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 import java.util.Optional;
 
 /**
- * A live view of an engine, which its driver reads at every step. Reading it costs nothing, but
+ * A live view of an engine's role, term and indexes, which its driver reads at every step. Reading it costs nothing, but
  * only the engine's own thread may do so. Other threads use {@link EngineStatus}, which is a copy.
  */
 public interface Bearings {

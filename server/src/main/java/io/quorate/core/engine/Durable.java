@@ -2,10 +2,10 @@ package io.quorate.core.engine;
 
 import java.util.List;
 
-/** One thing that an engine wants to survive a crash. */
+/** A record that an engine writes to the journal (the write-ahead log), so that it survives a crash. */
 public sealed interface Durable {
 
-    /** A promise, which replaces the previous one. */
+    /** The hard state (term and vote, or promised ballot), which replaces the previous one. */
     record Promised(Promise promise) implements Durable {}
 
     /**

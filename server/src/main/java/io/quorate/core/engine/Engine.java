@@ -10,9 +10,9 @@ import io.quorate.core.Machine;
  *       its ticket;
  *   <li>it sends {@link Input.Persisted} in the order of tickets, and only for durable records;
  *   <li>it sends one {@link Input.TurnEnds} after each turn's inputs;
- *   <li>it answers every {@link Effect.Apply} with {@link Input.Applied}, unless {@link
+ *   <li>it responds to every {@link Effect.Apply} with {@link Input.Applied}, unless {@link
  *       Input.SnapshotInstalled} or {@link Input.StateGivenUp} comes first;
- *   <li>it eventually answers every {@link Effect.SendSnapshot} with {@link Input.SnapshotEnded};
+ *   <li>it eventually responds to every {@link Effect.SendSnapshot} with {@link Input.SnapshotEnded};
  *   <li>it sends {@link Input.Tick} in its first turn, and in every turn for which {@link
  *       #wakeNanos} has come;
  *   <li>it never uses the number of a read or of a request twice in one process.
@@ -29,14 +29,14 @@ public interface Engine extends Machine<Input, Effect> {
     /**
      * When the engine needs its next {@link Input.Tick}, on the clock of its steps, if no other
      * input comes. The driver asks after each turn. An early tick does no harm. A tick at this
-     * time, with the end of its turn, does the work that was due, so the next answer is later.
+     * time, with the end of its turn, does the work that was due, so the next wake time is later.
      *
      * <p>A leader wakes at least once a heartbeat. So a long time between two of its steps means
      * that the process was paused.
      */
     long wakeNanos();
 
-    /** Where the engine stands, now and after every later step. */
+    /** A live view of the engine, which reflects every later step. */
     Bearings bearings();
 
     /** What the engine knows now, as a copy that any thread may read. Each call makes a new one. */

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The consensus engines. A group keeps its engine for all its life. */
+/** The consensus engines. A group keeps its engine for as long as it exists. */
 public enum EngineKind {
     RAFT,
     PAXOS;

@@ -22,10 +22,10 @@ public sealed interface Event {
     /** The membership in force on this node changed. Its entry may not be committed yet. */
     record MembersChanged(long index, Members members) implements Event {}
 
-    /** The leader began to hand over leadership. */
+    /** The leader began a leadership transfer. */
     record HandOverBegan(long round, NodeId to) implements Event {}
 
-    /** The hand-over did not complete in time, so the old leader continues to lead. */
+    /** The leadership transfer did not complete in time, so the old leader continues to lead. */
     record HandOverFailed(long round, NodeId to) implements Event {}
 
     /** A member says that this node was removed; it will not ask for votes any more. */
@@ -35,7 +35,7 @@ public sealed interface Event {
      * This node's journal lost records. It enters a term in which it has promised nothing, and
      * takes no part in elections until it is {@link Mended}.
      *
-     * @param last where what is left of its log ends
+     * @param last the last entry that its log still has
      */
     record HoleFound(long round, LogId last) implements Event {}
 

@@ -1,7 +1,7 @@
 package io.quorate.core.engine;
 
 /**
- * A gap in a node's journal: the journal lost records from the middle on. Those records may have
+ * A gap that corruption has left in a node's journal: the journal lost records from the middle on. Those records may have
  * held any promise and any acknowledged entry. So until the engine has recovered them, the node
  * must neither vote nor lead.
  *

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Remembers the data directory of each node that this one has met, and its own. The leader writes
+ * The incarnations (data directory ids) of this node and of each node that has connected to it. The leader writes
  * those that the membership lacks into the log. So every member recognizes a node that lost its
  * disk, even if it has never met that node before.
  */
@@ -21,7 +21,7 @@ public final class Incarnations {
     private final TreeMap<NodeId, Long> met = new TreeMap<>();
 
     /**
-     * A node introduced itself. If there are too many, nodes that are no members are forgotten. If
+     * A node introduced itself. If there are too many, nodes that are no members are dropped. If
      * one of them becomes a member, it introduces itself again.
      */
     public void met(NodeId node, long incarnation, Members members) {

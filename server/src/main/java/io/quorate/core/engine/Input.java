@@ -24,7 +24,7 @@ public sealed interface Input {
     /**
      * Callers want linearizable reads. All reads of a turn share one ticket.
      *
-     * @param ticket named in the answer; never used twice
+     * @param ticket named in the response; never used twice
      */
     record Read(long ticket) implements Input {}
 
@@ -42,7 +42,7 @@ public sealed interface Input {
     record StateGivenUp() implements Input {}
 
     /**
-     * The answer to {@link Effect.FetchEntries}.
+     * The response to {@link Effect.FetchEntries}.
      *
      * @param entries contiguous from the index asked for; fewer than asked for, or none, if the
      *     journal does not hold them
@@ -50,7 +50,7 @@ public sealed interface Input {
     record Fetched(long ticket, List<Entry> entries) implements Input {}
 
     /**
-     * The answer to {@link Effect.SendSnapshot}.
+     * The response to {@link Effect.SendSnapshot}.
      *
      * @param base up to this entry the member's state machine has applied everything, durably;
      *     empty if the snapshot did not get there: the engine may ask again
@@ -79,19 +79,19 @@ public sealed interface Input {
     record ConnectionClosed(NodeId peer) implements Input {}
 
     /**
-     * A caller wants another membership; the engine chooses the steps. It answers with {@link
+     * A caller wants another membership; the engine chooses the steps. It responds with {@link
      * Effect.Reconfigured} or {@link Effect.RefuseRequest}. If only {@link Effect.LeadershipEnded}
      * comes, the outcome is unknown.
      *
-     * @param request names the caller's request in the answer, from the numbers of proposals
+     * @param request names the caller's request in the response, from the numbers of proposals
      */
     record Reconfigure(long request, Target target) implements Input {}
 
     /**
-     * A caller wants another leader. The engine answers with {@link Effect.Transferred} or {@link
+     * A caller wants another leader. The engine responds with {@link Effect.Transferred} or {@link
      * Effect.RefuseRequest}.
      *
-     * @param request names the caller's request in the answer, from the numbers of proposals
+     * @param request names the caller's request in the response, from the numbers of proposals
      * @param to the voter that is to lead; if none is named, the one whose log is longest
      */
     record TransferLeadership(long request, Optional<NodeId> to) implements Input {}
@@ -110,7 +110,7 @@ public sealed interface Input {
     record Unfit(SortedSet<NodeId> nodes) implements Input {}
 
     /**
-     * The group has just been founded, so there is no leader to wait for. The node campaigns soon,
+     * The group has just been created, so there is no leader to wait for. The node campaigns soon,
      * unless a lease may bind it.
      */
     record Founded() implements Input {}

@@ -1,7 +1,7 @@
 package io.quorate.core.engine;
 
 /**
- * Where an entry stands: its index, and the term (Raft) or ballot round (Paxos) in which it was
+ * The position of an entry: its index, and the term (Raft) or ballot round (Paxos) in which it was
  * first proposed.
  */
 public record LogId(long term, long index) implements Comparable<LogId> {

@@ -4,15 +4,15 @@ import io.quorate.core.PeerShares;
 import io.quorate.core.Share;
 
 /**
- * An engine's shares of its node's memory for entries, in bytes. They hold beside its own bounds.
+ * An engine's shares of its node's memory for entries, in bytes. They apply in addition to its own bounds.
  *
  * @param unapplied entries that are not applied yet
  * @param cached applied entries that a member still lacks
- * @param inflight entries on their way to each member, because all groups use the same link
+ * @param inflight entries in flight to each member, because all groups use the same link
  */
 public record LogMemory(Share unapplied, Share cached, PeerShares inflight) {
 
-    /** For an engine outside a node. One group with a stalled store leaves room for the others. */
+    /** For an engine outside a node. One group with a stalled store leaves memory for the others. */
     public static LogMemory defaults() {
         return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), PeerShares.of(8L << 20));
     }
@@ -22,7 +22,7 @@ public record LogMemory(Share unapplied, Share cached, PeerShares inflight) {
         return new LogMemory(unapplied.another(), cached.another(), inflight.another());
     }
 
-    /** The engine has taken its last step. */
+    /** Releases all shares, after the engine's last step. */
     public void giveBack() {
         unapplied.hold(0);
         cached.hold(0);

@@ -12,14 +12,14 @@ import java.util.OptionalLong;
  *     only carry the address; the transport interprets it
  * @param incarnation the number of its data directory, drawn at random when the directory is
  *     created and never 0; empty until a leader has met the member
- * @param now the member's standing until the current change completes
- * @param next the member's standing after the current change; the same as {@code now} if there is
+ * @param now the member's suffrage until the current change completes
+ * @param next the member's suffrage after the current change; the same as {@code now} if there is
  *     none
  */
 public record Member(
         NodeId id, String address, OptionalLong incarnation, Standing now, Standing next) {
 
-    /** How a member takes part in the group. */
+    /** Whether a member votes, only receives the log, or has left. */
     public enum Standing {
         /** It votes, and quorums count it. */
         VOTER,
@@ -52,12 +52,12 @@ public record Member(
                 && text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }
 
-    /** A member that no leader has met yet, and whose standing does not change. */
+    /** A member that no leader has met yet, and whose suffrage does not change. */
     static Member unmet(NodeId id, String address, Standing standing) {
         return new Member(id, address, OptionalLong.empty(), standing, standing);
     }
 
-    /** This member, with a change under way to another address or standing. */
+    /** This member, with a change under way to another address or suffrage. */
     Member towards(String newAddress, Standing newStanding) {
         return new Member(id, newAddress, incarnation, now, newStanding);
     }

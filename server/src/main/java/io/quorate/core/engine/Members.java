@@ -48,7 +48,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
     public static final int MEMBERS_MAX = 32;
 
     /**
-     * The most removed ids that a membership remembers. Beyond this it forgets the oldest one; that
+     * The most removed ids that a membership remembers. Beyond this it drops the oldest one; that
      * node's incarnation still keeps it out.
      */
     public static final int REMOVED_MAX = 1_024;

@@ -22,7 +22,7 @@ public sealed interface MembershipChange {
     /** These members leave; their ids never come back. */
     record Remove(SortedSet<NodeId> ids) implements MembershipChange {}
 
-    /** A new node replaces a member, with the same standing, and the old member leaves. */
+    /** A new node replaces a member, with the same suffrage, and the old member leaves. */
     record Replace(NodeId old, NodeId replacement, String address) implements MembershipChange {}
 
     /** These learners become voters as soon as they have caught up. */
@@ -84,7 +84,7 @@ public sealed interface MembershipChange {
                         }
                         yield firstUnknown(members, before, ids).or(() -> firstVoter(before, ids));
                     }
-                    // A caller who asks again must not take a change under way for done.
+                    // A caller who asks again must not mistake a change under way for a completed one.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())

@@ -8,7 +8,7 @@ public interface PeerMessage {
 
     /**
      * Whether a receiver of this message does not need an earlier one. So messages that wait for a
-     * disk do not pile up, however long the disk takes nothing.
+     * disk do not pile up, however long the disk stalls.
      */
     default boolean replaces(PeerMessage earlier) {
         return false;

@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 import java.util.Optional;
 
 /**
- * The promise that a node has given and must keep durably: Raft's currentTerm and votedFor, or
+ * The hard state, which a node must keep durably: Raft's currentTerm and votedFor, or
  * Paxos's promised ballot.
  *
  * @param round the term or ballot round

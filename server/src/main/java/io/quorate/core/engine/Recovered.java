@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The durable data with which a restarted engine begins.
  *
- * @param promise the last durable promise
+ * @param promise the last durable hard state
  * @param base the last entry that the state machine has durably applied, which is committed
  * @param members the membership at the base: the last one that the state machine has applied, or
  *     the group's first one; empty for a node that waits to be added

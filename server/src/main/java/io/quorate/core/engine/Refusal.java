@@ -19,7 +19,7 @@ public sealed interface Refusal {
     /** The leader has committed no entry of its own yet, so it may not change the membership. */
     record LeadershipNotBegun() implements Refusal {}
 
-    /** This node is handing over leadership. The next leader will take new requests. */
+    /** This node is transferring leadership. The next leader will take new requests. */
     record HandingOver(NodeId to) implements Refusal {}
 
     /**
@@ -52,7 +52,7 @@ public sealed interface Refusal {
      */
     record WouldLoseQuorum() implements Refusal {}
 
-    /** The hand-over did not complete in time, so the current leader continues to lead. */
+    /** The leadership transfer did not complete in time, so the current leader continues to lead. */
     record NotHandedOver(Optional<NodeId> leader) implements Refusal {}
 
     /** The index for a read could not be confirmed, since leadership or the leader changed. */

@@ -3,12 +3,12 @@ package io.quorate.core.engine;
 import java.util.List;
 
 /**
- * A stretch of the log that the journal holds, but that is too large to load at once. The engine
+ * A range of the log that the journal holds, but that is too large to load at once. The engine
  * reads its entries back when it needs them.
  *
  * @param lastOfTerms the last entry of each term in it, ascending; none if nothing is skipped. The
- *     last one is the last of the stretch
- * @param memberships the membership entries in the stretch
+ *     last one is the last of the range
+ * @param memberships the membership entries in the range
  */
 public record Skipped(List<LogId> lastOfTerms, List<Entry> memberships) {
 

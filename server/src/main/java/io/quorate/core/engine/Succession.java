@@ -5,9 +5,9 @@ import io.quorate.core.NodeId;
 import java.util.Comparator;
 
 /**
- * The order in which a leader chooses among equally good heirs: by their ids, beginning after the
+ * The order in which a leader chooses among equally good targets of a leadership transfer: by their ids, beginning after the
  * one that it has chosen last. So a leadership that some nodes cannot use reaches all the others,
- * even if one of those nodes can only hand it back.
+ * even if one of those nodes can only transfer it back.
  */
 public final class Succession implements Comparator<NodeId> {
 
@@ -17,7 +17,7 @@ public final class Succession implements Comparator<NodeId> {
         this.last = self;
     }
 
-    /** The leader has chosen this heir itself. */
+    /** The leader has chosen this transferee itself. */
     public void chose(NodeId heir) {
         last = heir;
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The acceptor: one promise for all slots, and a vote for each slot that this node has not learned
- * yet. Both are on the disk before a message tells of them.
+ * yet. Both are on the disk before a message reports them.
  */
 final class Acceptor {
 
@@ -100,7 +100,7 @@ final class Acceptor {
     /**
      * Drops the last votes, if they are of earlier ballots and lie where the promised ballot's
      * phase 1 found none. No choice can rest on them. In a quiet group, nothing would ever replace
-     * them, and they would keep the whole journal from being cut.
+     * them, and they would keep the whole journal from being trimmed.
      */
     void dropStragglers(long opening) {
         long from = 0;

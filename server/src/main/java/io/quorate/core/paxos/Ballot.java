@@ -19,7 +19,7 @@ record Ballot(long round, Optional<NodeId> proposer) {
     }
 
     /**
-     * A member's first ballot above a round. Members take different rounds, so of two duellists one
+     * A member's first ballot above a round. Members take different rounds, so of two duelling proposers one
      * wins, and no vote is split. Safety does not depend on that.
      */
     static Ballot after(long round, NodeId member, SortedSet<NodeId> members) {

@@ -7,7 +7,7 @@ import io.quorate.core.engine.Engine;
 import java.util.ArrayDeque;
 
 /**
- * Keeps on the disk how far this node has learned. Without it, a restarted node would have to ask
+ * Keeps the commit index on the disk: a mark of how far this node has learned. Without it, a restarted node would have to ask
  * the voters of old memberships, who may be gone. The mark travels with other records, and gets a
  * write of its own only after a membership or in a quiet time.
  */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides when this node begins a ballot. It first polls the voters, so a node that could not win
+ * Decides when this node begins a ballot. It first polls the voters, like Raft's pre-vote, so a node that could not win
  * disturbs nobody. Random, growing waits end duels between proposers.
  */
 final class Canvass {
@@ -49,7 +49,7 @@ final class Canvass {
         this.random = random;
     }
 
-    /** Leaves the time to another node's ballot. */
+    /** Resets the election timer, to give another node's ballot time. */
     void standBack() {
         willing.clear();
         failures = 0;

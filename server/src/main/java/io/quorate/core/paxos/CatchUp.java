@@ -11,27 +11,26 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Asks a node that has learned more for the chosen values, piece by piece. A chosen value is the
- * same everywhere, so this needs no ballot, and any node may be the teacher.
+ * Catch-up of a lagging node: requests chosen values in chunks from a node that has learned more. A chosen value is the
+ * same everywhere, so this needs no ballot, and any node may be the source.
  *
- * <p>On a slow link a piece takes long, and the teacher's other messages wait behind it. So silence
- * is no reason to ask again. A request is repeated only if the teacher is heard after the piece was
- * due.
+ * <p>On a slow link a chunk takes long, and the source's other messages wait behind it. So silence
+ * is no reason to ask again. A request is repeated only if another message from the source arrives after the chunk was due.
  */
 final class CatchUp {
 
     private record Teacher(NodeId id, long learned, long heardAtNanos) {}
 
     /**
-     * @param sinceNanos when the piece was first asked for, unless that request was lost
-     * @param dueNanos whatever comes from the teacher after this time has overtaken the piece
+     * @param sinceNanos when the chunk was first requested, unless that request was lost
+     * @param dueNanos whatever comes from the source after this time has overtaken the chunk
      */
     private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
 
     /** Lost requests make the wait grow up to so many heartbeats. */
     private static final int BACKOFF_HEARTBEATS_MAX = 16;
 
-    /** The longest wait for a piece, however slow the last one was. */
+    /** The longest wait for a chunk, however slow the last one was. */
     private static final long WAIT_NANOS_MAX = 10_000_000_000L;
 
     private final Roles roles;
@@ -40,7 +39,7 @@ final class CatchUp {
     private Optional<Teacher> teacher = Optional.empty();
     private Optional<Request> request = Optional.empty();
 
-    /** How long a piece may take: twice as long as the last one. */
+    /** How long a chunk may take: twice as long as the last one. */
     private long waitNanos;
 
     CatchUp(Roles roles) {
@@ -49,13 +48,13 @@ final class CatchUp {
         learner = roles.learner();
     }
 
-    /** A node has said how far it has learned. A teacher that is still of use stays. */
+    /** A node has reported how far it has learned. A source that is still of use stays. */
     void heard(NodeId node, long learned) {
         if (isTeacher(node) || (learned > learner.learned() && !hasTeacher()))
             teacher = Optional.of(new Teacher(node, learned, seat.nowNanos()));
     }
 
-    /** What was on its way from this node is lost. */
+    /** What was in flight from this node is lost. */
     void connectionClosed(NodeId node) {
         if (!isTeacher(node)) return;
         teacher = Optional.empty();
@@ -75,7 +74,7 @@ final class CatchUp {
         return isBehindTeacher() && !seat.hasCome(teacher.get().heardAtNanos() + silenceNanosMax);
     }
 
-    /** A piece with news has come. */
+    /** A chunk with new values has arrived. */
     void answered() {
         request.ifPresent(
                 it ->
@@ -83,7 +82,7 @@ final class CatchUp {
                                 Math.min(2 * (seat.nowNanos() - it.sinceNanos()), WAIT_NANOS_MAX));
     }
 
-    /** The chosen values in an answer that continue what this node has learned. */
+    /** The chosen values in a response that continue what this node has learned. */
     List<Entry> news(Values answer) {
         long next = learner.learned() + 1;
         if (answer.values().isEmpty() || answer.values().getFirst().index() > next)

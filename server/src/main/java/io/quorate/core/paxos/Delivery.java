@@ -9,7 +9,7 @@ import io.quorate.core.engine.LogId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Hands chosen values to the state machine, in order, once they are on this node's disk. */
+/** Passes chosen values to the state machine to be applied, in order, once they are on this node's disk. */
 final class Delivery {
 
     /** One apply has at most this many bytes, or a single value. */

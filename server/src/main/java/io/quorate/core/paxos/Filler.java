@@ -4,7 +4,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 
 /**
- * The value that does nothing, for slots that a new leader finds empty below others.
+ * The no-op value, for slots that a new leader finds empty below others.
  *
  * <p>Paxos may so choose a leader's later command without its earlier one. But the writes of a
  * pipeline rely on those before them, and a timed command on the time stamp before it. So a command

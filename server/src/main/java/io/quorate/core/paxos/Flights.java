@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** The values on their way to one acceptor, and those that it has accepted in this ballot. */
+/** The pipelining window of one acceptor: the batches of values in flight to it, and the slots that it has accepted in this ballot. */
 final class Flights {
 
     private record Flight(Span slots, int bytes, boolean isRepeated) {}
@@ -18,7 +18,7 @@ final class Flights {
     private final NodeId acceptor;
     private final Spans accepted = new Spans();
 
-    /** In the order in which they left. */
+    /** In the order in which they were sent. */
     private final List<Flight> flying = new ArrayList<>();
 
     private final PriorityQueue<Span> lost =
@@ -26,11 +26,11 @@ final class Flights {
     private long sent;
     private long bytes;
 
-    /** That of the oldest flight. Later ones that arrive do not put it off. */
+    /** The retransmission deadline of the oldest batch. Later batches that arrive do not postpone it. */
     private long timeoutAtNanos;
 
     /**
-     * After a timeout, one flight leaves at a time until one arrives. The link may only be slow.
+     * After a timeout, one batch is sent at a time until one arrives. The link may only be slow.
      */
     private boolean isProbing;
 
@@ -48,7 +48,7 @@ final class Flights {
         return accepted.reachFrom(slot);
     }
 
-    /** Takes an answer. A flight that a later one has overtaken counts as lost, once. */
+    /** Handles an acknowledgement. A batch that a later one has overtaken counts as lost, once. */
     void answered(Accepted answer) {
         for (Span span : answer.slots())
             accepted.add(Math.max(1, span.first()), Math.min(span.last(), sent));
@@ -67,7 +67,7 @@ final class Flights {
             bytes -= flying.remove(i).bytes();
             if (i == 0) restartTimer();
         }
-        // A slow link is silent while it carries a flight. Only an answer without it shows a loss.
+        // A slow link is silent while it carries a batch. Only a response without it shows a loss.
         if (seat.hasCome(timeoutAtNanos)) loseAll();
     }
 
@@ -78,7 +78,7 @@ final class Flights {
         bytes = 0;
     }
 
-    /** Forgets the acceptances of chosen slots. */
+    /** Removes the acceptances of chosen slots. */
     void look(long chosen) {
         accepted.forgetThrough(chosen);
     }

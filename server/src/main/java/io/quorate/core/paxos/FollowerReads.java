@@ -19,7 +19,7 @@ final class FollowerReads {
     private long lastContext;
 
     /**
-     * @param firstContext random, so that no answer from before a restart counts
+     * @param firstContext random, so that no response from before a restart counts
      */
     FollowerReads(Seat seat, long firstContext) {
         this.seat = seat;
@@ -48,7 +48,7 @@ final class FollowerReads {
         if (!byContext.isEmpty()) alarm.at(firstDeadlineNanos());
     }
 
-    /** The leader is gone. */
+    /** Fails all requests, because the leader is gone. */
     void giveUp() {
         while (!byContext.isEmpty()) giveUpFirst();
     }

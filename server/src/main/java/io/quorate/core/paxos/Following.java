@@ -11,11 +11,11 @@ import java.util.Optional;
 
 /**
  * An acceptor's part in phase 2 of another node's ballot. It takes values in any order, learns from
- * the leader which are chosen, and answers all messages of a turn at once.
+ * the leader which are chosen, and acknowledges all messages of a turn at once.
  */
 final class Following {
 
-    /** A node that lags may wait long for a snapshot, so it fills only this part of its window. */
+    /** A node that lags may wait long for a snapshot, so its window is divided by this. */
     private static final int LAGGING_PART = 16;
 
     final FollowerReads reads;
@@ -95,7 +95,7 @@ final class Following {
         accepted.add(open.first(), open.last());
     }
 
-    /** The next slot has room in a full window too, because only it can empty the window. */
+    /** The next slot is accepted even if the window is full, because only it can empty the window. */
     private boolean hasRoomFor(Span slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)
             return false;

@@ -16,13 +16,13 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Passes the leadership on. The leader takes no more commands, waits a little until its callers
- * have their answers, and tells the heir to begin a ballot. The heir may lack the newest values,
+ * Leadership transfer. The leader takes no more commands, waits a little until its callers
+ * have their responses, and tells the transferee to begin a ballot. The transferee may lack the newest values,
  * which phase 1 brings it. After a timeout the leader goes on as before.
  */
 final class HandOver {
 
-    /** The part of a timeout for which the leader waits until its commands are applied. */
+    /** The leader waits a timeout divided by this until its commands are applied. */
     private static final int APPLY_PART = 4;
 
     private enum Stage {
@@ -49,7 +49,7 @@ final class HandOver {
         succession = new Succession(seat.self);
     }
 
-    /** The node that this one hands over to, as long as it still leads. */
+    /** The target of the transfer, as long as this node still leads. */
     Optional<NodeId> heir() {
         return heir.map(peer -> peer.id);
     }
@@ -83,14 +83,14 @@ final class HandOver {
         return Optional.of(new UnfitChange(problem, to));
     }
 
-    /** With a small write quorum, a leader may work where its heir could not pass phase 1. */
+    /** With a small write quorum, a leader may work where its transferee could not pass phase 1. */
     private boolean couldElect(Leadership leadership) {
         return roles.learner()
                 .quorums()
                 .isQuorum(Purpose.ELECT, leadership.peers.selfAnd(Peer::isHeard));
     }
 
-    /** The lasting voter that is up and fit, and has learned most. */
+    /** The voter that is up and healthy, remains a voter, and has learned most. */
     Optional<Peer> bestHeir(Leadership leadership) {
         Members members = roles.learner().members();
         return leadership.peers.all().stream()
@@ -104,9 +104,8 @@ final class HandOver {
     }
 
     /**
-     * An heir that is far behind is not told, because nobody would lead while it catches up. Unless
-     * the caller has named it, a better one takes its place once it has had time to answer: a new
-     * leader has heard nobody yet.
+     * A transferee that is far behind gets no TakeOver, because nobody would lead while it catches up. Unless
+     * the caller has named it, a better one takes its place once it has had time to respond: a new leader has had no responses yet.
      */
     void tellWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;
@@ -126,7 +125,7 @@ final class HandOver {
         return heir.orElseThrow().learned() < learnedAtBegin;
     }
 
-    /** Whether this node was told to begin a ballot, and still has time for it. */
+    /** Whether the given node was told to begin a ballot, and still has time for it. */
     boolean hasTold(NodeId node) {
         return stage == Stage.TOLD && heir().equals(Optional.of(node));
     }

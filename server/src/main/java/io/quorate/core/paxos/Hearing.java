@@ -10,10 +10,10 @@ import io.quorate.core.paxos.PaxosMessage.Refused;
 
 import java.util.List;
 
-/** How a node answers the ballots of other proposers. */
+/** Handles the Poll, Prepare and Accept messages of other proposers. */
 record Hearing(Roles roles, Proposer proposer, Following following) {
 
-    /** The largest piece of a promise. */
+    /** The largest chunk of a promise. */
     private static final int PIECE_BYTES_MAX = 64 << 10;
 
     void receive(NodeId from, Poll poll) {
@@ -37,7 +37,7 @@ record Hearing(Roles roles, Proposer proposer, Following following) {
             return;
         }
         if (roles.mending().isUnderWay()) return;
-        // A hand-over ends the lease of its own ballot, and not that of a later one.
+        // A leadership transfer ends the lease of its own ballot, and not that of a later one.
         boolean isHeir = prepare.inherits() > 0 && prepare.inherits() >= promised().round();
         if (!ballot.equals(promised()) && !isHeir && isLoyalAgainst(from)) return;
         join(ballot);

@@ -3,10 +3,10 @@ package io.quorate.core.paxos;
 import io.quorate.core.engine.Entry;
 
 /**
- * A value on this node.
+ * The value that this node stores for a slot.
  *
  * @param round the last round in which it was accepted
- * @param ticket the write after which a crash leaves the value
+ * @param ticket the write that makes the value durable
  */
 record Held(Entry value, long round, long ticket) {
 

@@ -85,7 +85,7 @@ final class Leadership {
         return !commander.stopSign().orElse(learner.configuration()).letsLead(seat.self);
     }
 
-    /** Gives commands their slots. Returns those from the first on for which there was no room. */
+    /** Gives commands their slots. Returns those from the first on that exceed the limits. */
     List<Proposal> take(List<Proposal> proposals) {
         var first = new LogId(commander.round, commander.placed() + 1);
         var requests = new ArrayList<Long>(proposals.size());
@@ -124,7 +124,7 @@ final class Leadership {
     /**
      * Whether this ballot does without an acceptor that refuses it. With a small write quorum, it
      * may work where no next ballot could pass phase 1. An acceptor that refuses counts for that
-     * only if it polls. One that is mending does not, and would promise nothing.
+     * only if it polls. One that is repairing its journal does not, and would promise nothing.
      */
     boolean outlasts(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Peer::isHeard);
@@ -144,7 +144,7 @@ final class Leadership {
         return Optional.empty();
     }
 
-    /** Proposes what may be proposed, and tells each peer what is due. */
+    /** Proposes what may be proposed, and sends each peer what is due. */
     void speak() {
         commander.propose(isOpen() && learner.learned() < opening ? opening : Long.MAX_VALUE);
         if (hasBegun()) reads.turnEnds();
@@ -158,7 +158,7 @@ final class Leadership {
         learner.keptByAll(keptByAll);
     }
 
-    /** A peer that does not answer gets only heartbeats, so that nothing piles up for it. */
+    /** A peer that does not respond gets only heartbeats, so that nothing piles up for it. */
     private void speakTo(Peer peer) {
         peer.flights.look(learner.learned());
         while (peer.isHeard()) {

@@ -45,7 +45,7 @@ final class Learner {
         for (Entry value : recovered.skipped().memberships())
             configuration = Configuration.of(value);
         while (open.first() <= learned) move(open.at(open.first()).orElseThrow());
-        // The state may come from a snapshot that the journal has not heard of.
+        // The state may come from a snapshot that the journal has no record of.
         if (recovered.acceptances().learned() < base) supersede(base);
     }
 
@@ -59,7 +59,7 @@ final class Learner {
         return new LogId(highestOrigin, learned);
     }
 
-    /** Up to this slot, a crash leaves the chosen values. */
+    /** Up to this slot, the chosen values are durable. */
     long written() {
         while (written < learned
                 && storage.isDurable(chosen.at(written + 1).orElseThrow().ticket())) written++;
@@ -150,7 +150,7 @@ final class Learner {
         seat.emit(new Effect.Released(keptByAll));
     }
 
-    /** Leaves values to the journal that nobody needs any more, or for which there is no room. */
+    /** Evicts values from memory that nobody needs any more, or that exceed the cache. The journal still has them. */
     void trim(long delivered) {
         long last = written();
         chosen.removeThrough(Math.min(last, Math.min(delivered, keptByAll)));

@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 import java.util.Optional;
 
 /**
- * Decides which proposers this node ignores. To ignore one is always safe. It keeps a live leader
+ * Leader stickiness: decides which proposers this node ignores. To ignore one is always safe. It keeps a live leader
  * from being disturbed, and it is what a leader's lease rests on ("Paxos Made Live", master
  * leases).
  */

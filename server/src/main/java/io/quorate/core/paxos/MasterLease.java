@@ -3,13 +3,13 @@ package io.quorate.core.paxos;
 import io.quorate.core.paxos.PaxosMessage.Accepted;
 
 /**
- * A leader's lease ("Paxos Made Live"). While enough acceptors have promised to ignore other
+ * A leader's lease (the master lease of "Paxos Made Live"). While enough acceptors have promised to ignore other
  * proposers, reads need no messages. The leader counts each promise from before it asked for it,
  * less the drift that two clocks may have.
  */
 final class MasterLease {
 
-    /** Answers to older read rounds than the last so many extend no lease. */
+    /** Responses to older read rounds than the last so many extend no lease. */
     private static final int ROUNDS_MAX = 64;
 
     private final Seat seat;
@@ -24,7 +24,7 @@ final class MasterLease {
         isOn = seat.config.leaseNanos() > 0;
     }
 
-    /** An heir may begin its ballot at any later time, and acceptors do not ignore it. */
+    /** A transferee may begin its ballot at any later time, and acceptors do not ignore it. */
     void giveUp() {
         isOn = false;
     }

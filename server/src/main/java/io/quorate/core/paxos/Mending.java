@@ -9,11 +9,11 @@ import io.quorate.core.engine.Recovered;
 import java.util.Optional;
 
 /**
- * An acceptor whose journal lost records. It may have forgotten votes, so it answers no prepare. It
+ * The repair of an acceptor whose journal lost records to corruption. The acceptor may have lost votes, so it responds to no prepare. It
  * accepts only in ballots above the hole's round, in which it cannot have promised anything.
  *
  * <p>The leader of such a ballot ran phase 1 without this node, so every choice that rests on a
- * lost vote lies below its opening. The node is whole once it has learned all slots up to there. To
+ * lost vote lies below its opening. The node is repaired once it has learned all slots up to there. To
  * accept a later slot is not enough, because that says nothing of the slots before it.
  */
 final class Mending {
@@ -24,7 +24,7 @@ final class Mending {
     private Optional<Hole> hole;
     private LogId reached;
 
-    /** The write that ends the mending; 0 until it is made. */
+    /** The write that ends the repair; 0 until it is made. */
     private long ticket;
 
     Mending(Seat seat, StableStorage storage, Bookmark bookmark, Recovered recovered) {

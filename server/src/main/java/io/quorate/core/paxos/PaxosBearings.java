@@ -11,7 +11,7 @@ import io.quorate.core.engine.Membership;
 import java.util.Collections;
 import java.util.Optional;
 
-/** Where a node stands, in terms that fit every engine. */
+/** A node's state, in terms that fit every engine. */
 final class PaxosBearings implements Bearings {
 
     private final Roles roles;
@@ -87,7 +87,7 @@ final class PaxosBearings implements Bearings {
                 roles.acceptor().open.above(commitIndex()));
     }
 
-    /** Tells the operator of a new role or leader. */
+    /** Notifies the operator of a new role or leader. */
     void reportChanges() {
         if (role() != reportedRole) {
             reportedRole = role();

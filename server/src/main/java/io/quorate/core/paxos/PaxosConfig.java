@@ -7,7 +7,7 @@ package io.quorate.core.paxos;
  *     quorum for T steps down; an acceptor that has heard from a leader ignores other proposers for
  *     T
  * @param heartbeatNanos the longest time in which a leader sends a member nothing
- * @param leaseNanos for how long each answer to a leader promises to ignore other proposers,
+ * @param leaseNanos for how long each response to a leader promises to ignore other proposers,
  *     whatever happens; 0 for no leases
  */
 public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNanos, Bounds bounds) {
@@ -15,7 +15,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /**
      * Limits on what an engine holds and sends. A single value may exceed a limit on sending.
      *
-     * @param flightsMax messages with values on their way to one member
+     * @param flightsMax messages with values in flight to one member
      * @param flightBytesMax their bytes
      * @param messageBytesMax bytes of values in one message
      * @param windowBytesMax bytes that a leader has taken and not applied; beyond it, it refuses
@@ -48,7 +48,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /** Leases are safe while no member's clock strays further from the true rate than this. */
     static final int DRIFT_PERCENT = 5;
 
-    /** Values are sent again if an answer that comes this much later still lacks them. */
+    /** Values are sent again if a response that comes this much later still lacks them. */
     static final long RETRANSMIT_NANOS = 200_000_000;
 
     /** The largest command, which fits into a message and into a batch of the journal. */

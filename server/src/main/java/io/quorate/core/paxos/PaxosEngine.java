@@ -198,7 +198,7 @@ public final class PaxosEngine implements Engine {
         }
     }
 
-    /** A removed node may still learn of its removal, and hand over. */
+    /** A removed node may still learn of its removal, and transfer leadership. */
     private static boolean isOnlyForMembers(PaxosMessage message) {
         return message instanceof Poll
                 || message instanceof Prepare

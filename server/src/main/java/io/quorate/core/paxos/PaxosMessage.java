@@ -29,20 +29,20 @@ public sealed interface PaxosMessage extends PeerMessage {
     /** Asks whether the receiver would promise the sender a ballot. It changes nothing. */
     record Poll(long attempt) implements PaxosMessage {}
 
-    /** The answer to a {@link Poll}, with the round that a ballot has to exceed. */
+    /** The response to a {@link Poll}, with the round that a ballot has to exceed. */
     record PollReply(long attempt, boolean isWilling, long promised, long learned)
             implements PaxosMessage {}
 
     /**
      * Phase 1a, for all slots at once.
      *
-     * @param from the first slot that the answer is to report on
-     * @param inherits the round whose leader has handed over to the sender; 0 if none has
+     * @param from the first slot that the response is to report on
+     * @param inherits the round whose leader has transferred leadership to the sender; 0 if none has
      */
     record Prepare(long round, long from, long inherits) implements PaxosMessage {}
 
     /**
-     * Phase 1b, or one piece of it. It says nothing of learned slots, but that they are chosen.
+     * Phase 1b, or one chunk of it. It says nothing of learned slots, but that they are chosen.
      *
      * @param runs the sender's votes from the slot {@code from} on, ascending
      * @param hasMore whether the sender has votes beyond the last run
@@ -86,17 +86,17 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Phase 2b. It repeats earlier acceptances, so the next answer makes up for a lost one.
+     * Phase 2b. It repeats earlier acceptances, so the next response makes up for a lost one.
      *
      * @param slots durably accepted in this ballot; learned ones may be missing
      * @param kept up to here the sender knows the chosen values even after a crash
-     * @param leaseNanos for how long, from the answered read round, it ignores other proposers
+     * @param leaseNanos for how long, from the acknowledged read round, it ignores other proposers
      */
     record Accepted(
             long round, List<Span> slots, long learned, long kept, long readRound, long leaseNanos)
             implements PaxosMessage {
 
-        /** The most spans in one answer: one for each message that may be on its way. */
+        /** The most ranges in one response: one for each message that may be in flight. */
         static final int SPANS_MAX = 64;
 
         @Override
@@ -117,7 +117,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     record Want(Span slots) implements PaxosMessage {}
 
     /**
-     * The answer to a {@link Want}.
+     * The response to a {@link Want}.
      *
      * @param values of consecutive slots, from the first wanted. Those up to {@code learned} are
      *     chosen, and the others only accepted
@@ -133,7 +133,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /** Asks the leader up to which slot a state must be applied to serve a read. */
     record ReadIndex(long context) implements PaxosMessage {}
 
-    /** The answer to a {@link ReadIndex}; without a slot if no leader could confirm one. */
+    /** The response to a {@link ReadIndex}; without a slot if no leader could confirm one. */
     record ReadIndexReply(long context, OptionalLong slot) implements PaxosMessage {}
 
     /** The leader of a round wants the receiver to begin a ballot at once. */

@@ -5,10 +5,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.paxos.PaxosMessage.Accept;
 import io.quorate.core.paxos.PaxosMessage.Accepted;
 
-/** What a leader knows of another member, and what it has told it, in one ballot. */
+/** What a leader knows of another member, and what it has sent it, in one ballot. */
 final class Peer {
 
-    /** After this time, an idle member hears that more slots are chosen. */
+    /** After this time, an idle member is notified that more slots are chosen. */
     private static final long NOTICE_NANOS = 5_000_000;
 
     final NodeId id;
@@ -112,7 +112,7 @@ final class Peer {
         toldRound = message.readRound();
     }
 
-    /** A new read round and a new membership are told at once. */
+    /** A new read round and a new membership are sent at once. */
     boolean isHeartbeatDue(Learner learner, long readRound) {
         return toldRound < readRound
                 || toldLearned < learner.configuration().slot()

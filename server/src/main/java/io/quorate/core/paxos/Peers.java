@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The nodes that a leader speaks to: the other members, and removed ones until they know it. */
+/** The progress of each node that a leader replicates to: the other members, and removed ones until they know it. */
 final class Peers {
 
-    /** For how many timeouts after a change the removed members are still told of it. */
+    /** For how many timeouts after a change the removed members are still notified of it. */
     private static final int FAREWELL_TIMEOUTS = 10;
 
     private final Seat seat;

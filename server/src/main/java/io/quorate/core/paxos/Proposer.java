@@ -172,7 +172,7 @@ final class Proposer {
         if (ballot.isFinished()) startOver("the members have changed");
     }
 
-    /** A leader that has applied its own removal has answered all its callers, and leaves. */
+    /** A leader that has applied its own removal has responded to all its callers, and leaves. */
     void applied(long slot) {
         if (leadership.isEmpty()) return;
         Leadership ballot = leadership.get();
@@ -231,7 +231,7 @@ final class Proposer {
         leadership.ifPresent(it -> it.receive(from, answer));
     }
 
-    /** A leader's acceptors may still be loyal to it. A duellist lets the other finish. */
+    /** A leader's acceptors may still stick to it. A duelling proposer lets the other finish. */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());
         if (refused.round() != roles.acceptor().promised().round()) return;

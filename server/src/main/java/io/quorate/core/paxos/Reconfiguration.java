@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A leader's changes of the membership. New voters first catch up as learners. Then one value
+ * Membership changes, on the leader. New voters first catch up as learners. Then one value
  * switches the voters, and leaves the old ones as learners. A last one lets those go. The members
  * say how far a change is, so the next leader continues it.
  *
@@ -37,10 +37,10 @@ final class Reconfiguration {
     /** The request that waits for its first step. */
     private Optional<Asked> asked = Optional.empty();
 
-    /** The answer that waits until that step is chosen. */
+    /** The response that waits until that step is chosen. */
     private Optional<Effect.Reconfigured> answer = Optional.empty();
 
-    /** Whether the answer is for a change of the write quorum, and so waits until that is done. */
+    /** Whether the response is for a change of the write quorum, and so waits until that is done. */
     private boolean changesWriteQuorum;
 
     Reconfiguration(Roles roles, Peers peers, Commander commander) {
@@ -93,13 +93,13 @@ final class Reconfiguration {
         return members.writeQuorum() != learner.members().writeQuorum();
     }
 
-    /** The leadership has ended, and its callers have heard that the outcome is unknown. */
+    /** The leadership has ended, and its callers were notified that the outcome is unknown. */
     void end() {
         asked = Optional.empty();
         answer = Optional.empty();
     }
 
-    /** Answers the caller whose step is chosen. */
+    /** Responds to the caller whose step is chosen. */
     void answerIfChosen() {
         if (answer.isEmpty() || commander.stopSign().isPresent()) return;
         if (changesWriteQuorum && (learner.configuration().isSwitched() || !isLastStepKept()))

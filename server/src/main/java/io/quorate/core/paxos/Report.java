@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One acceptor's answer in phase 1, put together from its pieces. */
+/** One acceptor's promise in phase 1, reassembled from its chunks. */
 final class Report {
 
     private final TreeMap<Long, Run> runs = new TreeMap<>();
@@ -18,7 +18,7 @@ final class Report {
         next = from;
     }
 
-    /** The first slot that no piece has covered. */
+    /** The first slot that no chunk has covered. */
     long next() {
         return next;
     }
@@ -27,7 +27,7 @@ final class Report {
         return isComplete;
     }
 
-    /** Adds a piece if it is the next one, and says whether it was. */
+    /** Adds a chunk if it is the next one, and says whether it was. */
     boolean add(Promise piece) {
         if (isComplete || piece.from() != next) return false;
         learned = Math.max(learned, piece.learned());

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Passes what callers ask to the leadership, or says why this node cannot do it. */
+/** Passes callers' requests (proposals, reads, membership changes, transfers) to the leadership, or refuses them. */
 record Requests(Seat seat, Proposer proposer, Following following) {
 
     void propose(List<Proposal> proposals) {

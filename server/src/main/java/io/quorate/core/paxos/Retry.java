@@ -3,7 +3,7 @@ package io.quorate.core.paxos;
 import io.quorate.core.Alarm;
 
 /**
- * Paces requests that may be lost. It waits twice as long as the last one took, and twice as long
+ * Exponential backoff for requests that may be lost. It waits twice as long as the last one took, and twice as long
  * again after each repetition, so a slow link is not flooded.
  */
 final class Retry {

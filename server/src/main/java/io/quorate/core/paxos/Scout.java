@@ -40,7 +40,7 @@ final class Scout {
     /** What the proposer must propose, for the slots after the learned ones. */
     private final ArrayDeque<Entry> bound = new ArrayDeque<>();
 
-    /** The last answer with values that this node lacks. */
+    /** The last response with values that this node lacks. */
     private List<Entry> fetched = List.of();
 
     /** The node's own promise is durable before a prepare leaves, so no restart repeats a round. */
@@ -64,7 +64,7 @@ final class Scout {
         return learner.configuration().slot() != configuration.slot();
     }
 
-    /** Takes a piece of a promise, and says whether it was news. */
+    /** Takes a chunk of a promise, and returns whether it was new. */
     boolean receive(NodeId from, Promise piece) {
         Report report = reports.get(from);
         if (piece.round() != ballot.round() || report == null || !quorum.isEmpty()) return false;
@@ -73,7 +73,7 @@ final class Scout {
         return true;
     }
 
-    /** Takes the values that another acceptor holds, and says whether they were news. */
+    /** Takes the values that another acceptor holds, and returns whether they were new. */
     boolean receive(Values answer) {
         if (answer.values().isEmpty()) return false;
         Entry first = answer.values().getFirst();

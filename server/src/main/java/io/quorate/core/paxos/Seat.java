@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What all roles of one node share: its name, its settings, its clock, and the way out. */
+/** What all roles of one node share: its id, its settings, its clock, and the buffer of effects. */
 final class Seat {
 
     final NodeId self;
@@ -54,7 +54,7 @@ final class Seat {
         return nowNanos + count * config.timeoutNanos();
     }
 
-    /** When the first heartbeat after a time is due. All groups of a node have the same beats. */
+    /** When the first heartbeat after a time is due. All groups of a node send heartbeats at the same times. */
     long beatAfter(long nanos) {
         return Alarm.nextBeat(nanos, config.heartbeatNanos());
     }
@@ -76,7 +76,7 @@ final class Seat {
         emit(new Effect.Send(to, message));
     }
 
-    /** Reads values back from the journal. Returns the ticket of the answer, which is never 0. */
+    /** Reads values back from the journal. Returns the ticket of the response, which is never 0. */
     long fetch(long first, long last, int bytesMax) {
         emit(new Effect.FetchEntries(++lastFetch, first, last, bytesMax));
         return lastFetch;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A set of slots, kept as its longest spans. */
+/** A set of slots, stored as maximal ranges. */
 final class Spans {
 
     private final TreeMap<Long, Long> lastByFirst = new TreeMap<>();
@@ -32,13 +32,13 @@ final class Spans {
         return reachFrom(slot) < slot ? slot : lastByFirst.floorKey(slot) - 1;
     }
 
-    /** Forgets the spans that end at or before a slot. */
+    /** Removes the ranges that end at or before a slot. */
     void forgetThrough(long slot) {
         while (!lastByFirst.isEmpty() && lastByFirst.firstEntry().getValue() <= slot)
             lastByFirst.pollFirstEntry();
     }
 
-    /** The lowest spans, ascending. */
+    /** The lowest ranges, ascending. */
     List<Span> lowest(int countMax) {
         var spans = new ArrayList<Span>();
         for (Map.Entry<Long, Long> span : lastByFirst.entrySet()) {

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Gathers the records of a turn into one write, and holds back the messages that rely on them. A
- * crash may keep any beginning of the records that were not durable yet.
+ * crash may keep any prefix of the records that were not durable yet.
  */
 final class StableStorage {
 
@@ -91,7 +91,7 @@ final class StableStorage {
         return turnBytes + writingBytes;
     }
 
-    /** Whether the disk has not answered for so many timeouts. */
+    /** Whether a write has waited for its fsync for so many timeouts. */
     boolean isStalledFor(int timeouts) {
         return !writes.isEmpty()
                 && seat.hasCome(writes.peek().sinceNanos() + timeouts * seat.config.timeoutNanos());

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Answers nodes that want values: from memory, else from the journal, else with a snapshot. */
+/** Serves the catch-up requests of lagging nodes: from memory, else from the journal, else with a snapshot. */
 final class Teaching {
 
     /** How long to wait after a snapshot has failed, because one of the disks may be full. */
     private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
 
-    /** An answer has this part of what may be on its way to a member. */
+    /** A response holds the in-flight limit of a member divided by this. */
     private static final int PIECES_IN_FLIGHT = 8;
 
     private final Seat seat;

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Chooses nodes for copies. Each copy goes to a zone with the fewest copies so far.
+ * Zone-aware replica placement: chooses the nodes for a keyspace's copies. Each copy goes to a zone with the fewest copies so far.
  *
- * <p>Nodes stand in fixed circles, and a draw only says where to begin. So all keyspaces together
+ * <p>Nodes are in a fixed cyclic order, and a seed only says where to begin. So all keyspaces together
  * use few different sets of nodes, and nodes that fail at once seldom hold all copies of one (Cidon
  * and others, Copysets, 2013).
  *
@@ -43,7 +43,7 @@ public record Placement(Zones zones, int draw) {
         return added;
     }
 
-    /** One part of the draw turns the circle of zones, and the other the circle within each. */
+    /** One part of the seed rotates the zones, and the other rotates the nodes within each zone. */
     private List<NodeId> inOrder(Collection<NodeId> nodes) {
         var byZone = new TreeMap<String, List<NodeId>>();
         for (NodeId node : new TreeSet<>(nodes)) {

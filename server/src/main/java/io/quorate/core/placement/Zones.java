@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which nodes may fail together, as those of one rack do. The nodes without a zone share one.
+ * The failure domains: which nodes may fail together, as those of one rack do. The nodes without a zone share one.
  *
  * @param byNode the zone of each node that has one
  */
@@ -34,7 +34,7 @@ public record Zones(SortedMap<NodeId, String> byNode) {
         return byNode.getOrDefault(node, "");
     }
 
-    /** The zones of these members. One that has told nothing stays where it was. */
+    /** The zones of these members. A member that has reported no zone keeps its previous one. */
     public Zones updated(Collection<NodeId> members, Map<NodeId, String> told) {
         var next = new TreeMap<NodeId, String>();
         for (NodeId member : members) {

@@ -30,7 +30,7 @@ final class CatchUp {
 
     /**
      * Whether this learner has caught up now. Must be called at least once a heartbeat while the
-     * answer matters.
+     * result matters.
      */
     boolean isCaughtUp(Progress learner) {
         Round round = rounds.get(learner.peer);

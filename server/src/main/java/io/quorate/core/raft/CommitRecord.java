@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * restarts without a majority could not tell which of its entries it may apply.
  *
  * <p>Nothing waits for the record. A busy server adds it to a write that it makes anyway. A quiet
- * one writes it once, on a beat that all groups of the node share, and then rests.
+ * one writes it once, at a time that all groups of the node share, and then stays idle.
  */
 final class CommitRecord {
 
@@ -20,7 +20,7 @@ final class CommitRecord {
 
     private long recorded;
 
-    /** From this time on, the next write takes the record along. Empty if there is no news. */
+    /** From this time on, the next write includes the record. Empty if commitIndex has not changed. */
     private OptionalLong dueNanos = OptionalLong.empty();
 
     CommitRecord(long recorded) {
@@ -34,7 +34,7 @@ final class CommitRecord {
         return nowNanos - overdueNanos() >= 0;
     }
 
-    /** Adds the record to a write, after the entries that it speaks of. */
+    /** Adds the record to a write, after the entries that it covers. */
     void addIfDue(long nowNanos, long commitIndex, List<Durable> records) {
         if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;
         records.add(new Durable.Committed(commitIndex));

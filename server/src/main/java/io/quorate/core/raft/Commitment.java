@@ -37,7 +37,7 @@ final class Commitment {
      */
     private long fetchTicket;
 
-    /** The memory for the piece that is read or applied, which is not in the log. */
+    /** The memory for the chunk that is read or applied, which is not in the log. */
     private int fetchedBytes;
 
     Commitment(RaftState state) {
@@ -96,7 +96,7 @@ final class Commitment {
         heldByAll = Math.max(heldByAll, held);
     }
 
-    /** The leader has told that all members hold the log durably up to this index. */
+    /** The leader has reported that all members hold the log durably up to this index. */
     void learnHeldByAll(long index) {
         heldByAll = Math.max(heldByAll, Math.min(index, state.commitIndex()));
     }
@@ -168,7 +168,7 @@ final class Commitment {
         }
     }
 
-    /** Gives back the memory that other groups need, and tells them what is left. */
+    /** Releases the memory that other groups need, and updates this group's shares. */
     private void shareMemory() {
         if (mayFetch()) fetchedBytes = 0;
         Share cached = state.memory.cached();
@@ -179,7 +179,7 @@ final class Commitment {
         state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
-    /** The next piece is read from the journal as soon as the last one is applied. */
+    /** The next chunk is read from the journal as soon as the last one is applied. */
     void arm(Alarm alarm) {
         boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
         if (hasMore && !isStateGivenUp && mayFetch()) alarm.atOnce();
@@ -189,7 +189,7 @@ final class Commitment {
         return fetchTicket == 0 && state.log.appliedIndex() >= applyingIndex;
     }
 
-    /** Reads entries from the journal that are not in memory, piece by piece. */
+    /** Reads entries from the journal that are not in memory, in chunks. */
     private void fetch(long end) {
         if (!mayFetch()) return;
         fetchTicket = state.outbox.nextFetch();
@@ -199,7 +199,7 @@ final class Commitment {
     }
 
     /**
-     * The journal has answered.
+     * The read of the journal has completed.
      *
      * @return whether the entries were for the state machine
      */

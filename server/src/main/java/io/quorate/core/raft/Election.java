@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Elections (section 5.2), with a pre-vote before each (thesis 9.6). Votes are refused while a
+ * Leader election (section 5.2), with a pre-vote before each (thesis 9.6). Votes are refused while a
  * leader is live (thesis 4.2.3). Owns the election timer and the votes for this node.
  */
 final class Election {
@@ -141,7 +141,7 @@ final class Election {
                 && mayCampaign();
     }
 
-    /** A server that does not lead wakes to campaign, or to forget a silent leader. */
+    /** A server that does not lead wakes to campaign, or to clear a silent leader. */
     void arm(Alarm alarm) {
         if (!isOverdue()) alarm.at(deadlineNanos);
         else if (isDue() || state.leader().isPresent()) alarm.atOnce();
@@ -225,7 +225,7 @@ final class Election {
         return state.membership().isQuorum(Purpose.ELECT, votes);
     }
 
-    /** Answers a pre-vote: whether this node would give its vote. */
+    /** Responds to a pre-vote: whether this node would give its vote. */
     void receive(NodeId from, PreVote request) {
         Optional<Denial> denial = whyNotPreVote(request);
         if (denial.equals(Optional.of(Denial.LOG_IS_BEHIND)) && !state.isVoter())
@@ -326,7 +326,7 @@ final class Election {
     }
 
     /**
-     * The disk has answered, so a candidate's vote for itself may now count.
+     * A write is durable, so a candidate's vote for itself may now count.
      *
      * @return whether this node is elected
      */

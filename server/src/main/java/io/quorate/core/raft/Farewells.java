@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Sends the log to removed members until they know that their removal is committed. So they learn
- * that they must not campaign. They count in no quorum. If one does not answer, this stops after a
+ * that they must not campaign. They count in no quorum. If one does not respond, this stops after a
  * while.
  */
 final class Farewells {

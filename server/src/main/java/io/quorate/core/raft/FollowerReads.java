@@ -13,8 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A follower's linearizable reads. The follower asks its leader for an index (thesis 6.4), once for
- * all reads of a turn. Each request has its own context, so an answer to an earlier request never
+ * A follower's linearizable reads. The follower sends its leader a ReadIndex request (thesis 6.4), once for
+ * all reads of a turn. Each request has its own context, so a response to an earlier request never
  * counts for it, even if that was before a restart.
  */
 final class FollowerReads {
@@ -56,7 +56,7 @@ final class FollowerReads {
         state.outbox.send(leader, new ReadIndex(state.currentTerm(), lastContext));
     }
 
-    /** The leader answered in this term. */
+    /** The leader responded in this term. */
     void receive(NodeId from, ReadIndexReply reply) {
         for (Iterator<Asked> each = asked.iterator(); each.hasNext(); ) {
             Asked request = each.next();
@@ -73,7 +73,7 @@ final class FollowerReads {
         else refuse(ticket, new Refusal.NotConfirmed());
     }
 
-    /** Ends requests that were not answered in time, because the request or its answer was lost. */
+    /** Ends requests that have timed out, because the request or its response was lost. */
     void tick() {
         while (!asked.isEmpty() && state.nowNanos() - asked.peekFirst().deadlineNanos() >= 0) {
             Asked late = asked.removeFirst();
@@ -86,7 +86,7 @@ final class FollowerReads {
         if (!asked.isEmpty()) alarm.at(asked.peekFirst().deadlineNanos());
     }
 
-    /** Ends all requests, because the leader cannot be reached or has stopped leading. */
+    /** Fails all requests, because the leader cannot be reached or has stopped leading. */
     void giveUp() {
         for (Asked request : asked) {
             for (long ticket : request.tickets()) refuse(ticket, new Refusal.NotConfirmed());

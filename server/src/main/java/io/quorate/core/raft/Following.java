@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The follower's side of AppendEntries (Figure 2, section 5.3). It combines the answers of a turn
+ * The follower's side of AppendEntries (Figure 2, section 5.3). It combines the responses of a turn
  * into one, which leaves when everything that it claims is durable.
  */
 final class Following {
 
-    /** The answer to the leader at the end of the turn. */
+    /** The response to the leader at the end of the turn. */
     private record Acknowledgement(NodeId leader, long term, long matchIndex, long round) {}
 
     private final RaftState state;
     private final Commitment commitment;
     private Optional<Acknowledgement> waiting = Optional.empty();
 
-    /** The term and round of the last answer, so that each round is answered once. */
+    /** The term and round of the last response, so that each round is acknowledged once. */
     private long answeredTerm;
 
     private long answeredRound;
@@ -73,7 +73,7 @@ final class Following {
     }
 
     /**
-     * Answers an old leader with the current term (Figure 2, receiver rule 1). The answer repeats
+     * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response repeats
      * no round, because the sender may by now lead again in this very term, and count its rounds
      * anew after a restart.
      */
@@ -159,9 +159,9 @@ final class Following {
     }
 
     /**
-     * Answers the turn's messages when the claims of the answer are durable. A round of read
+     * Responds to the turn's messages once everything that the response claims is durable. A round of read
      * confirmation only asks whether the leader still leads, so it does not wait for the disk. If a
-     * claim has to wait, the round is answered before it, with what is already durable.
+     * claim has to wait, the round is acknowledged before it, with what is already durable.
      */
     void turnEnds() {
         if (waiting.isEmpty()) return;
@@ -185,7 +185,7 @@ final class Following {
     }
 
     /**
-     * With leases on, the answer says for how long this server elects nobody, counted from the
+     * With leases on, the response says for how long this server elects nobody, counted from the
      * message. {@link Election} keeps this promise.
      */
     private AppendEntriesReply success(Acknowledgement claim, long matchIndex) {

@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
 /**
- * The AppendEntries messages with entries on their way to one follower, oldest first. This is the
+ * The AppendEntries messages with entries in flight to one follower, oldest first. This is the
  * window for pipelining, with limits on messages and bytes.
  */
 final class Inflight {
@@ -23,7 +23,7 @@ final class Inflight {
         return count == 0;
     }
 
-    /** Whether another message may leave. One is always allowed if none is on its way. */
+    /** Whether another message may leave. One is always allowed if none is in flight. */
     boolean hasRoom() {
         return count == 0 || (count < sizes.length && bytes < bytesMax);
     }

@@ -6,8 +6,8 @@ import io.quorate.core.engine.Membership.Purpose;
  * The leader's lease (thesis 6.4.1). While a quorum has promised to elect nobody, reads need no
  * round of confirmation. This depends on clocks that run at nearly the same rate.
  *
- * <p>Each follower says in its answers for how long it will elect nobody. The leader counts this
- * time from the beginning of the round that the follower answers, which is before the message left.
+ * <p>Each follower says in its responses for how long it will elect nobody. The leader counts this
+ * time from the beginning of the round that the follower acknowledges, which is before the message left.
  * It subtracts the possible drift of the two clocks ({@link RaftConfig#DRIFT_PERCENT}). A follower
  * that runs without leases promises nothing and does not count, so members need not have the same
  * setting.
@@ -15,7 +15,7 @@ import io.quorate.core.engine.Membership.Purpose;
 final class Lease {
 
     /**
-     * How many rounds are remembered with their beginnings. Answers to older ones do not extend the
+     * How many rounds are remembered with their beginnings. Responses to older ones do not extend the
      * lease.
      */
     private static final int ROUNDS_MAX = 64;
@@ -37,7 +37,7 @@ final class Lease {
         lastRound = 0;
     }
 
-    /** Whether a round without reads should begin, so that the lease does not run out. */
+    /** Whether a round without reads should begin, so that the lease does not expire. */
     boolean isRoundDue() {
         if (!state.config.isLeaseOn()) return false;
         return lastRound == 0 || state.hasBeatenSince(beganAtNanos[slot(lastRound)]);
@@ -52,7 +52,7 @@ final class Lease {
         return (int) (round % ROUNDS_MAX);
     }
 
-    /** A follower has answered a round, and promised to elect nobody for this time. */
+    /** A follower has acknowledged a round, and promised to elect nobody for this time. */
     void promised(Progress follower, long round, long promiseNanos) {
         if (promiseNanos <= 0 || round <= 0 || round > lastRound) return;
         if (lastRound - round >= ROUNDS_MAX) return;
@@ -63,8 +63,8 @@ final class Lease {
     }
 
     /**
-     * Whether no other node can lead now. A node that was told to take over may be elected despite
-     * all promises. So a term in which a node was told that has no lease any more.
+     * Whether no other node can lead now. A node that was sent TimeoutNow may be elected despite
+     * all promises. So a term in which TimeoutNow was sent has no lease any more.
      */
     boolean isHeld() {
         return state.config.isLeaseOn()

@@ -5,7 +5,7 @@ import io.quorate.core.engine.Hole;
 import java.util.Optional;
 
 /**
- * A server whose journal lost records. It may have voted in any term up to that of the hole, and
+ * The repair of a server whose journal lost records to corruption. The server may have voted in any term up to that of the hole, and
  * may have acknowledged entries that it has lost. So it enters the next term, in which it has
  * promised nothing. It neither votes nor leads until its log has an entry of such a term.
  *

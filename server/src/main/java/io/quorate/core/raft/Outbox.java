@@ -96,7 +96,7 @@ final class Outbox {
         return persistedTicket == lastTicket;
     }
 
-    /** Whether the disk has not answered for longer than this. */
+    /** Whether a write has waited for its fsync for longer than this. */
     boolean isDiskStalled(long nowNanos, long forNanos) {
         Outstanding oldest = outstanding.peekFirst();
         return oldest != null && nowNanos - oldest.sinceNanos() > forNanos;

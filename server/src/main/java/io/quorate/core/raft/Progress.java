@@ -6,10 +6,10 @@ import io.quorate.core.engine.LogId;
 
 /**
  * What a leader knows of one follower (Figure 2, volatile state on leaders): nextIndex, matchIndex,
- * and the messages on their way.
+ * and the messages in flight.
  *
  * <p>As long as the leader does not know where the logs agree, it probes with one message at a
- * time. Then it replicates, and sends ahead without waiting for answers. If the journal has dropped
+ * time. Then it replicates, and sends ahead without waiting for responses. If the journal has dropped
  * the entries that the follower needs, the follower gets a snapshot.
  */
 final class Progress {
@@ -31,7 +31,7 @@ final class Progress {
     private long nextIndex;
     private long matchIndex;
 
-    /** Since when the follower has acknowledged none of the messages on their way. */
+    /** Since when the follower has acknowledged none of the messages in flight. */
     private long waitingSinceNanos;
 
     private long heardAtNanos;
@@ -160,7 +160,7 @@ final class Progress {
     }
 
     /**
-     * Treats the messages on their way as lost: repeats the same probe, or probes right after the
+     * Treats the messages in flight as lost: repeats the same probe, or probes right after the
      * match.
      */
     void lost() {
@@ -204,7 +204,7 @@ final class Progress {
         fetchTicket = NO_TICKET;
     }
 
-    /** Whether a rejection says something new. Repeated and late ones must have no effect. */
+    /** Whether a rejection is current. Repeated and late ones must have no effect. */
     boolean isNews(long rejectedIndex) {
         return switch (mode) {
             case PROBE -> rejectedIndex == nextIndex - 1 && rejectedIndex > matchIndex;
@@ -229,7 +229,7 @@ final class Progress {
         return fetchTicket == ticket;
     }
 
-    /** The bytes on their way to the follower, with those that are being read for it. */
+    /** The bytes in flight to the follower, with those that are being read for it. */
     long underwayBytes() {
         return inflight.bytes() + (fetchTicket == NO_TICKET ? 0 : fetchBytes);
     }

@@ -25,8 +25,7 @@ final class Proposing {
     }
 
     /**
-     * "If command received from client: append entry to local log" (Figure 2, leaders). If one has
-     * no room, all later ones are refused too, because they may have to take effect after it.
+     * "If command received from client: append entry to local log" (Figure 2, leaders). If one exceeds the limit, all later ones are refused too, because they may have to take effect after it.
      */
     void propose(List<Proposal> proposals) {
         if (!state.isLeader()) {

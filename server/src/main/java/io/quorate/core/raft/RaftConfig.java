@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *     after a random delay of at least this
  * @param closedDelayMaxNanos the greatest such delay
  * @param bounds limits on what it holds and sends
- * @param readLease whether a leader answers reads under a lease, and a follower promises it one
+ * @param readLease whether a leader serves reads under a lease, and a follower promises it one
  */
 public record RaftConfig(
         long electionTimeoutNanos,
@@ -39,8 +39,8 @@ public record RaftConfig(
     /**
      * Limits on what an engine holds and sends.
      *
-     * @param inflightMessagesMax AppendEntries with entries on their way to one follower
-     * @param inflightBytesMax bytes on their way to one follower; a single message is always
+     * @param inflightMessagesMax AppendEntries with entries in flight to one follower
+     * @param inflightBytesMax bytes in flight to one follower; a single message is always
      *     allowed
      * @param appendBytesMax bytes of one AppendEntries; a single entry is always allowed
      * @param entryBytesMax bytes of one command; less than the transport's largest message

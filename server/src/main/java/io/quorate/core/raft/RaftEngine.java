@@ -35,7 +35,7 @@ import java.util.random.RandomGenerator;
 /**
  * A Raft server (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm",
  * extended version, and Ongaro's thesis). This class passes each input to the part that owns the
- * state, keeps the term rule, and changes roles. The parts do the rest.
+ * state, applies the term rule, and changes roles. The parts do the rest.
  *
  * <p>The engine gathers the effects of all inputs of a turn. At the end of the turn it emits
  * writes, messages with entries, promises and applies, in the order that durability requires.
@@ -168,7 +168,7 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * Forgets a leader that this node has not heard from. A node that never campaigns would
+     * Clears a leader that this node has not heard from. A node that never campaigns would
      * otherwise send its callers to that leader for ever.
      */
     private void forgetSilentLeader() {
@@ -178,7 +178,7 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * Steps down if the leader hears from no quorum or its disk does not answer, because the others
+     * Steps down if the leader hears from no quorum or its disk stalls, because the others
      * would elect a better one.
      */
     private void checkLeadership() {
@@ -268,7 +268,7 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * Ignores a removed server's message. If the message asks for something, the answer says that
+     * Ignores a removed server's message. If the message asks for something, the response says that
      * the server was removed.
      */
     private void answerRemoved(NodeId from, PeerMessage message) {

@@ -17,12 +17,12 @@ import java.util.Optional;
  * which entries were passed to the disk, which are durable, and which are applied. Applied entries
  * may leave the memory from the front. So may durable ones while nothing can be applied.
  *
- * <p>The entries are in a ring, in which an index has the slot {@code index & mask}. So an entry
+ * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}. So an entry
  * needs no allocation.
  */
 final class RaftLog {
 
-    /** A stretch of the log. */
+    /** A range of the log. */
     record Slice(long from, long to, int bytes, List<Entry> entries) {}
 
     private record Handed(long ticket, long lastIndex) {}
@@ -41,10 +41,10 @@ final class RaftLog {
     private long unappliedBytes;
     private long cachedBytes;
 
-    /** The first index that no persist has yet. */
+    /** The first index that was not submitted to the disk yet. */
     private long unhandedFrom;
 
-    /** Where the log on disk has to be cut before the next write; 0 if nowhere. */
+    /** Where the log on disk has to be truncated before the next write; 0 if nowhere. */
     private long cutFrom;
 
     /** The entry after which the log on disk has to begin anew before the next write, if any. */
@@ -261,12 +261,12 @@ final class RaftLog {
         }
     }
 
-    /** Whether there are changes that no persist has yet. */
+    /** Whether there are changes that were not submitted to the disk yet. */
     boolean hasUnhanded() {
         return diskBase.isPresent() || cutFrom != 0 || unhandedFrom <= last.index();
     }
 
-    /** Adds the changes that no persist has yet. */
+    /** Adds the changes that were not submitted to the disk yet. */
     void takeUnhanded(List<Durable> records) {
         if (diskBase.isPresent()) records.add(new Durable.Rebased(diskBase.get()));
         if (cutFrom != 0) records.add(new Durable.Truncated(cutFrom));

@@ -32,7 +32,7 @@ public sealed interface RaftMessage extends PeerMessage {
     record PreVote(long term, LogId lastLog) implements RaftMessage {}
 
     /**
-     * The answer to a {@link PreVote}.
+     * The response to a {@link PreVote}.
      *
      * @param term the term that was asked about if granted, else the sender's own
      */
@@ -85,13 +85,12 @@ public sealed interface RaftMessage extends PeerMessage {
      *
      * @param matchIndex if successful: the log here is durable and agrees with the leader's up to
      *     this index; 0 claims nothing
-     * @param round the round of the message that is answered
+     * @param round the round of the message that is acknowledged
      * @param rejectedIndex if not successful: {@code prevLog.index()} of the message; 0 if the
      *     message was of a term that has passed
      * @param agreement if not successful: the last entry here, at or before the rejected index,
      *     whose term is not above the rejected one: nothing after it can agree
-     * @param promiseNanos for how long, from the message that is answered, the sender elects nobody
-     *     whatever comes, but whom the leader hands over to; 0 if it promises nothing
+     * @param promiseNanos for how long, from the message that is acknowledged, the sender elects nobody except the target of a leadership transfer; 0 if it promises nothing
      */
     record AppendEntriesReply(
             long term,
@@ -117,7 +116,7 @@ public sealed interface RaftMessage extends PeerMessage {
                     term, success, matchIndex, round, rejectedIndex, agreement, nanos);
         }
 
-        /** An answer that claims no less, and answers no earlier round. */
+        /** A response replaces an earlier one if its match index and its round are no lower. */
         @Override
         public boolean replaces(PeerMessage earlier) {
             return earlier instanceof AppendEntriesReply before
@@ -137,7 +136,7 @@ public sealed interface RaftMessage extends PeerMessage {
     record ReadIndex(long term, long context) implements RaftMessage {}
 
     /**
-     * The answer to a {@link ReadIndex}.
+     * The response to a {@link ReadIndex}.
      *
      * @param confirmed whether the sender was the leader after the request had come
      * @param index if confirmed: a state that has applied it is recent enough

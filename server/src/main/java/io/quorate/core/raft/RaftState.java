@@ -109,7 +109,7 @@ final class RaftState {
         return nowNanos;
     }
 
-    /** When the first heartbeat after a time is due. All groups of a node have the same beats. */
+    /** When the first heartbeat after a time is due. All groups of a node send heartbeats at the same times. */
     long beatAfter(long nanos) {
         return Alarm.nextBeat(nanos, config.heartbeatNanos());
     }
@@ -285,7 +285,7 @@ final class RaftState {
         if (memberships.isUncommitted()) memberships.commit(index);
     }
 
-    /** Ends the mending of a server that lost records, once its log reaches far enough. */
+    /** Ends the repair of a server that lost records, once its log reaches far enough. */
     void mend() {
         if (!mending.ends()) return;
         isJustMended = true;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's side of linearizable reads without log entries (thesis 6.4). The reads of a turn
+ * The leader's side of ReadIndex: linearizable reads without log entries (thesis 6.4). The reads of a turn
  * begin a round: the commitIndex is noted, and every AppendEntries from then on carries the round's
- * number, which answers echo. A quorum of echoes proves that no later leader had been elected when
+ * number, which responses echo. A quorum of echoes proves that no later leader had been elected when
  * the reads came. A read never joins a round that began before it.
  */
 final class ReadRounds {
@@ -100,7 +100,7 @@ final class ReadRounds {
     private void takeArrived() {
         if (lease.isHeld()) {
             // The reads arrived before the time of this turn was taken, and no other node leads at
-            // that time. So even if this process pauses from here on, its answer was current at
+            // that time. So even if this process pauses from here on, its response was current at
             // some time after each read had arrived.
             waiting -= arrived.size();
             for (Reader reader : arrived) serve(reader, state.commitIndex());

@@ -13,7 +13,7 @@ import io.quorate.core.engine.Target;
 import java.util.Optional;
 
 /**
- * The leader's changes of the membership (section 6, thesis 4). New voters catch up first (thesis
+ * Membership changes by joint consensus, on the leader (section 6, thesis 4). New voters catch up first (thesis
  * 4.2.1). Then old and new voters decide together (C_old,new), and then only the new ones (C_new).
  * The log has the progress of a change, so the next leader continues it.
  *
@@ -60,7 +60,7 @@ final class Reconfiguration {
         catchUp.begin();
     }
 
-    /** The leadership has ended. Callers without an answer do not know the outcome. */
+    /** The leadership has ended. Callers without a response do not know the outcome. */
     void end() {
         asked = Optional.empty();
         held = Optional.empty();
@@ -205,7 +205,7 @@ final class Reconfiguration {
     /**
      * Whether this leader should step down: "the leader steps down ... once it has committed the
      * C_new log entry" (section 6). It has also applied that entry, so all callers of earlier
-     * entries have their answers.
+     * entries have their responses.
      */
     boolean isToStepDown() {
         return !state.isVoter()

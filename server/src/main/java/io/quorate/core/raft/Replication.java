@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 
 /**
  * The leader's side of AppendEntries (sections 5.3 and 5.5, thesis 10.2). It sends each follower
- * the entries that it lacks without waiting for answers, and heartbeats when there are none, on the
+ * the entries that it lacks without waiting for responses, and heartbeats when there are none, on the
  * same path.
  */
 final class Replication {
@@ -117,12 +117,12 @@ final class Replication {
         return isQuorum(Purpose.COMMIT, false, follower -> true);
     }
 
-    /** Whether a quorum answered within the election timeout (check-quorum, thesis 6.2). */
+    /** Whether a quorum responded within the election timeout (check-quorum, thesis 6.2). */
     boolean hearsQuorum() {
         return isQuorumWithSelf(Purpose.READ, this::isHeardFrom);
     }
 
-    /** Whether a follower answered within the election timeout. */
+    /** Whether a follower responded within the election timeout. */
     boolean isHeardFrom(Progress follower) {
         long quietNanos = state.nowNanos() - follower.heardAtNanos();
         return quietNanos < state.config.electionTimeoutNanos();
@@ -178,7 +178,7 @@ final class Replication {
         return Math.max(1, Math.min(next, reply.rejectedIndex()));
     }
 
-    /** The connection has closed, so messages on their way may be lost and are repeated. */
+    /** The connection has closed, so messages in flight may be lost and are repeated. */
     void connectionClosed(NodeId peer) {
         findSender(peer).ifPresent(Progress::lost);
     }
@@ -205,8 +205,7 @@ final class Replication {
     }
 
     /**
-     * A leader wakes at every beat, even without followers. In between it wakes to repeat entries,
-     * to tell of a commit, and to see whether it has lost its quorum.
+     * A leader wakes for every heartbeat, even without followers. In between it wakes to retransmit entries, to announce a commit, and to see whether it has lost its quorum.
      */
     void arm(Alarm alarm) {
         alarm.at(state.beatAfter(state.nowNanos()));
@@ -219,7 +218,7 @@ final class Replication {
         }
     }
 
-    /** A follower that does not answer gets only heartbeats, so that nothing piles up for it. */
+    /** A follower that does not respond gets only heartbeats, so that nothing piles up for it. */
     private boolean sendEntries(Progress follower, long round, long heldByAll) {
         if (!isHeardFrom(follower)) return false;
         boolean isSent = false;
@@ -303,7 +302,7 @@ final class Replication {
         }
         for (Progress leaver : farewells.ongoing()) {
             if (!leaver.isFetchingUnder(ticket)) continue;
-            // A removed member gets no snapshot. If it asks for votes, the answer tells it that it
+            // A removed member gets no snapshot. If it asks for votes, the response tells it that it
             // was removed.
             leaver.fetchEnded();
             if (entries.isEmpty()) farewells.end(leaver.peer);

@@ -12,20 +12,19 @@ import io.quorate.core.engine.Succession;
 import java.util.Optional;
 
 /**
- * The hand-over of leadership (thesis 3.10): "The prior leader stops accepting new client requests
+ * Leadership transfer (thesis 3.10): "The prior leader stops accepting new client requests
  * ... fully updates the target server's log to match its own ... sends a TimeoutNow request to the
  * target server". If that has not succeeded after an election timeout, the leader continues as
  * before.
  *
  * <p>If a leader has accepted an entry and not applied it when it steps down, its caller gets an
- * unknown outcome, and few clients may repeat such a write. So the leader tells the target only
- * when everything is applied here. If the leader's disk or store is the problem, it tells the
- * target a little later in any case.
+ * unknown outcome, and few clients may repeat such a write. So the leader sends TimeoutNow only
+ * when everything is applied here. If the leader's disk or store is the problem, it sends it a little later in any case.
  */
 final class Transfer {
 
     /**
-     * The part of an election timeout that a hand-over waits for entries that are not applied yet.
+     * A transfer waits an election timeout divided by this for entries that are not applied yet.
      */
     private static final int APPLY_PART = 4;
 
@@ -43,10 +42,10 @@ final class Transfer {
     private final Replication replication;
     private final Succession succession;
 
-    /** The hand-over while this node still leads. */
+    /** The transfer while this node still leads. */
     private Optional<Handing> handing = Optional.empty();
 
-    /** The hand-over when this node has stopped leading, and the next leader is not known yet. */
+    /** The transfer when this node has stopped leading, and the next leader is not known yet. */
     private Optional<Awaiting> awaiting = Optional.empty();
 
     private long toldInTerm;
@@ -57,7 +56,7 @@ final class Transfer {
         this.succession = new Succession(state.self);
     }
 
-    /** Begins a hand-over or refuses it. */
+    /** Begins a transfer or refuses it. */
     void begin(long request, Optional<NodeId> wanted) {
         Optional<NodeId> to = wanted.or(this::mostUpToDate);
         Optional<Refusal> refusal = whyNot(to);
@@ -112,7 +111,7 @@ final class Transfer {
         return succession.compare(other.peer, best.peer) < 0;
     }
 
-    /** The target of the hand-over under way. Proposals have to wait for it to lead. */
+    /** The target of the transfer under way. Proposals have to wait for it to lead. */
     Optional<NodeId> heir() {
         return handing.map(Handing::to);
     }
@@ -129,7 +128,7 @@ final class Transfer {
         return toldInTerm == term;
     }
 
-    /** Ends a hand-over that takes too long. */
+    /** Ends a transfer that takes too long. */
     void tick() {
         if (handing.isPresent() && isPast(handing.get().deadlineNanos())) {
             Handing failed = handing.get();
@@ -160,7 +159,7 @@ final class Transfer {
         state.outbox.add(new Effect.RefuseRequest(request, refusal));
     }
 
-    /** Tells the target to campaign, once it has the whole log and callers have their answers. */
+    /** Sends TimeoutNow, once the target has the whole log and callers have their responses. */
     void tellWhenDue() {
         if (handing.isEmpty() || handing.get().isTold()) return;
         Handing now = handing.get();
@@ -183,12 +182,12 @@ final class Transfer {
         state.outbox.send(to, new RaftMessage.TimeoutNow(state.currentTerm()));
     }
 
-    /** Hands over at once, because this leader is not a voter any more. */
+    /** Transfers leadership at once, because this leader is not a voter any more. */
     void abdicate() {
         mostUpToDate().ifPresent(this::tell);
     }
 
-    /** The leadership has ended, by this hand-over or for another reason. */
+    /** The leadership has ended, by this transfer or for another reason. */
     void end() {
         if (handing.isEmpty()) return;
         long deadline = state.nowNanos() + 2 * state.config.electionTimeoutNanos();

@@ -17,7 +17,7 @@ import io.quorate.core.raft.RaftMessage.TimeoutNow;
 import java.util.Optional;
 
 /**
- * Finds messages that no correct server sends: forged or damaged ones, and those of a broken
+ * Finds messages that no correct server sends: forged or corrupt ones, and those of a broken
  * server. It does not matter whether the sender is a member: "servers process incoming RPC requests
  * without consulting their current configurations" (thesis 4.1), since those may be out of date.
  */

@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
 /**
- * The longest time for which this server may have promised leaders to elect nobody. It is made
+ * The promise behind leader leases: the longest time for which this server may have promised to elect nobody. It is made
  * durable beside term and vote before the first such promise. So after a restart the server keeps
  * its promises, whatever its settings are now. This costs one write for each new setting, and none
  * for each promise.

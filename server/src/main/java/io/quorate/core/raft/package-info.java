@@ -1,5 +1,5 @@
 /**
- * The Raft engine, a pure machine that keeps the contract of {@code core.engine}. Each file owns
+ * The Raft engine, a pure machine that implements the contract of {@code core.engine}. Each file owns
  * one part of a server's state and names the sections of the paper that it implements. {@code
  * docs/raft.md} maps the paper to the code and says where this engine differs.
  *

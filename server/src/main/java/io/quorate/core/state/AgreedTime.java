@@ -4,7 +4,7 @@ import io.quorate.core.store.Family;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
-/** The time of the log, in nanoseconds. It has a row in META once a leader has advanced it. */
+/** The replicated clock (the log time), in nanoseconds. It has a row in META once a leader has advanced it. */
 final class AgreedTime implements StateTable {
 
     private final LiveDigest digest;

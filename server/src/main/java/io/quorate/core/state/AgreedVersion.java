@@ -21,7 +21,7 @@ final class AgreedVersion implements StateTable {
     private int committed;
     private int pending;
 
-    /** That of a store. */
+    /** Loads the table from a store. */
     AgreedVersion(Store store, LiveDigest digest) {
         this.digest = digest;
         committed = store.get(Family.META, KEY).map(Rows::version).orElse(ClusterVersion.FIRST);

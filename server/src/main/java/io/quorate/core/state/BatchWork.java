@@ -3,8 +3,8 @@ package io.quorate.core.state;
 import io.quorate.core.command.Limits;
 
 /**
- * Counts the bytes of rows that the entries of one batch have looked at. Everything that they
- * delete, read or answer is in memory at some time before the batch is written. So when the count
+ * Bounds the cost of one apply batch, by counting the bytes of rows that its entries have touched. Everything that they
+ * delete, read or return is in memory at some time before the batch is written. So when the count
  * reaches its limit, the batch ends after the current entry. The outcome of an entry does not
  * depend on where a batch ends.
  */
@@ -23,17 +23,17 @@ final class BatchWork {
         bytes = 0;
     }
 
-    /** Counts a row of this size that was looked at, or found to be missing. */
+    /** Counts a row of this size that was read, or found to be missing. */
     void look(int size) {
         bytes += ROW_BYTES + size;
     }
 
-    /** Counts removed rows that a scan has passed. */
+    /** Counts the tombstones that a scan has skipped. */
     void pass(long removed) {
         bytes += removed * REMOVED_ROW_BYTES;
     }
 
-    /** How many removed rows a scan passes at the cost of one row of this size. */
+    /** How many tombstones a scan skips at the cost of one row of this size. */
     static long asRemovedRows(int size) {
         return ((long) ROW_BYTES + size) / REMOVED_ROW_BYTES;
     }

@@ -37,7 +37,7 @@ final class Budget {
         objection = Optional.empty();
     }
 
-    /** Lowers the number of keys that the entry may look at, with those that it has looked at. */
+    /** Lowers the number of keys that the entry may read, including those that it has read already. */
     void narrow(int ofKeys) {
         keysMax = ofKeys;
     }
@@ -70,7 +70,7 @@ final class Budget {
     }
 
     /**
-     * Counts one more version that is held in memory, because the entry ends it or answers with it.
+     * Counts one more version that is held in memory, because the entry supersedes or returns it.
      * The first may have any size, so a single change is always possible. Returns whether the entry
      * may continue.
      */
@@ -92,7 +92,7 @@ final class Budget {
         return hold(live.size());
     }
 
-    /** Records why the entry cannot be done. */
+    /** Records why the entry is rejected. Only the first reason counts. */
     void object(Objection first) {
         if (objection.isEmpty()) objection = Optional.of(first);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads changes back in the order in which they were made. A row of CHANGES has the key and the
+ * Reads past changes for watches, in the order in which they were made. A row of CHANGES has the key and the
  * version that the change ended. {@link Past#made} finds the version that the change made.
  */
 final class ChangeFeed {

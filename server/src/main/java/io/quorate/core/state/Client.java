@@ -7,8 +7,8 @@ import io.quorate.core.command.Command;
  *
  * @param ttlNanos how long the client stays registered after its last command
  * @param deadline the time of the log at which the client expires
- * @param last the client's highest sequence number that was done or refused
- * @param lowest the lowest sequence number whose outcome is kept
+ * @param last the client's highest sequence number that was applied or refused
+ * @param lowest the lowest sequence number whose outcome is cached
  */
 record Client(Command.Order order, long ttlNanos, long deadline, long last, long lowest) {
 
@@ -17,7 +17,7 @@ record Client(Command.Order order, long ttlNanos, long deadline, long last, long
         return new Client(command.order(), ttl, now + ttl, 0, 1);
     }
 
-    /** The client after a sign of life at this time. */
+    /** The client with its time to live renewed at this time. */
     Client heardOf(long now) {
         return new Client(order, ttlNanos, Math.max(deadline, now + ttlNanos), last, lowest);
     }

@@ -18,7 +18,7 @@ final class ClientRows {
     private static final byte OUTCOME = 'o';
     private static final int UNORDERED = 1;
 
-    /** A change that was done: a fingerprint of the change, and its outcome. */
+    /** The cached outcome of an applied change, with a fingerprint of the change. */
     record Kept(long fingerprint, Bytes outcome) {}
 
     private ClientRows() {}

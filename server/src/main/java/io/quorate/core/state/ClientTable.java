@@ -22,14 +22,13 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The registered clients, whose changes take effect exactly once, and the outcomes of the changes
- * that they may still repeat (Ongaro's thesis, section 6.3: linearizable semantics by a session for
+ * Deduplicates retried writes. It holds the registered clients, whose changes take effect exactly once, and the outcomes of the changes that they may still repeat (Ongaro's thesis, section 6.3: linearizable semantics by a session for
  * each client). All of it is in rows of the state, so it is the same on every replica, and
  * snapshots contain it.
  *
  * <p>Clients expire by the time of the log alone. The table refuses changes of unknown clients and
- * never registers them by itself, because a change that was done before its client expired would
- * otherwise be done again.
+ * never registers them by itself, because a change that was applied before its client expired would
+ * otherwise be applied again.
  */
 final class ClientTable implements StateTable {
 
@@ -47,10 +46,10 @@ final class ClientTable implements StateTable {
     /** What to do with a client's change. */
     sealed interface Verdict {
 
-        /** The change is new. Do it, and report the outcome to {@link #did}. */
+        /** The change is new. Apply it, and report the outcome to {@link #did}. */
         record Do() implements Verdict {}
 
-        /** Do not do the change. Answer with this outcome. */
+        /** Do not apply the change. Respond with this outcome. */
         record Answer(Outcome outcome) implements Verdict {}
     }
 
@@ -135,8 +134,7 @@ final class ClientTable implements StateTable {
     }
 
     /**
-     * Decides what to do with a client's change. In any case this counts as a sign of life of the
-     * client.
+     * Decides whether a client's change is new, a duplicate or invalid. In any case this renews the client's time to live.
      */
     Verdict judge(Command.Once once, long now) {
         Optional<Client> found = find(once.client());
@@ -168,7 +166,7 @@ final class ClientTable implements StateTable {
                 : refused(new Objection.OtherChange(once.sequence()));
     }
 
-    /** Records the outcome of a client's change, which was done or refused. */
+    /** Records the outcome of a client's change, which was applied or refused. */
     void did(Command.Once once, Outcome outcome) {
         Client before = find(once.client()).orElseThrow();
         Client after = before.did(once.sequence(), once.lowestUnanswered());
@@ -218,7 +216,7 @@ final class ClientTable implements StateTable {
         return crc.getValue() << Integer.SIZE | change.size();
     }
 
-    /** Removes clients whose time has come, or some of them if there are many. */
+    /** Removes expired clients, or some of them if there are many. */
     void expire(long now, Rules rules) {
         long bytesMax = rules == Rules.OF_VERSION_1 ? Long.MAX_VALUE : EXPIRED_BYTES_MAX;
         int removed = 0;
@@ -253,8 +251,7 @@ final class ClientTable implements StateTable {
     }
 
     /**
-     * Writes the changes of the batch: one row for each client, however often it gave a sign of
-     * life.
+     * Writes the changes of the batch: one row for each client, however often it was renewed.
      */
     @Override
     public void write(StoreBatch batch) {

@@ -5,7 +5,7 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * Passes changes of keys on to everything that depends on them: the digest, leases, keyspaces and
+ * Dispatches changes of keys to everything that depends on them: the digest, leases, keyspaces and
  * watches.
  */
 record Consequences(

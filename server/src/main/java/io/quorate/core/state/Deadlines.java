@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/** The deadlines of many things, in the time of the log. */
+/** A queue of ids that is ordered by their deadlines, in log time. */
 final class Deadlines {
 
-    /** A thing and when it is due; the earliest first. */
+    /** An id and its deadline. The earliest sorts first. */
     record Due(long deadline, long id) implements Comparable<Due> {
 
         @Override
@@ -32,7 +32,7 @@ final class Deadlines {
         return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().deadline());
     }
 
-    /** The first thing that is due by then, if one is. */
+    /** The first id that is due by then, if one is. */
     Optional<Due> first(long now) {
         return due.isEmpty() || due.first().deadline() > now
                 ? Optional.empty()

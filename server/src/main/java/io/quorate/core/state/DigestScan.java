@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Computes the digest of a store's content from its rows, piece by piece. One thread at a time may
+ * Computes the digest of a store's content from its rows, step by step, to detect corruption. One thread at a time may
  * use it, and any thread may.
  */
 public final class DigestScan implements AutoCloseable {

@@ -13,8 +13,7 @@ import io.quorate.core.store.StoreBatch;
 import java.util.function.LongSupplier;
 
 /**
- * The {@link Directory} of group 1. It has a row in META once a member has a zone, or a keyspace a
- * home. Such a keyspace is in the {@link KeyspaceTable} too, without keys, so that names and
+ * The {@link Directory} of group 1. It has a row in META once a member has a zone, or a keyspace lives outside group 1. Such a keyspace is in the {@link KeyspaceTable} too, without keys, so that names and
  * numbers stay unique.
  */
 final class DirectoryTable implements StateTable {
@@ -59,7 +58,7 @@ final class DirectoryTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** Deletes a keyspace, and its home if it has one. */
+    /** Deletes a keyspace, and its location if it has one. */
     Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         pending = pending.without(command.keyspace());
         return keyspaces.delete(command, nextRevision);

@@ -36,7 +36,7 @@ final class Draft {
     }
 
     /**
-     * What one change does to a key. The rows are decoded once, when the change is drafted.
+     * What one change does to a key. The rows are decoded once, when the change is created.
      *
      * @param row the key's row in LATEST
      * @param live the live version before the change, if there was one
@@ -101,7 +101,7 @@ final class Draft {
         return live;
     }
 
-    /** Visits the live rows of a stretch of LATEST. */
+    /** Visits the live rows of a range of LATEST. */
     void scan(StoreView view, Bytes from, Bytes to, Visitor visitor) {
         liveRows.visit(view, new EmptyStretches.Span(from, to), visitor);
     }
@@ -168,7 +168,7 @@ final class Draft {
     }
 
     /**
-     * Stores a version that a change ends, and a row of HISTORY that leads to it if one is due. If
+     * Stores a version that a change ends, and an index row in HISTORY that points to it if one is due. If
      * one entry changes a key several times, only the first such row leads to everything before.
      */
     private static void supersede(

@@ -12,26 +12,24 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Remembers stretches of a family that are empty and were expensive to scan. A database has to pass
- * every removed row that it still keeps for an open view. With this memory a replica passes them
- * only once. The content of the state does not depend on it, so each replica may remember other
- * stretches.
+ * Remembers ranges of a column family that hold only tombstones and were expensive to scan. A database has to skip every removed row that it still keeps for an open view. With this cache a replica skips them only once. The content of the state does not depend on it, so each replica may remember other
+ * ranges.
  */
 final class EmptyStretches {
 
-    /** A stretch with fewer removed rows is not worth remembering. */
+    /** A range with fewer removed rows is not worth remembering. */
     static final int REMOVED_MIN = StoreCursor.PASSES_PER_SEEK;
 
-    /** How many stretches are remembered: those with the most removed rows. */
+    /** How many ranges are remembered: those with the most removed rows. */
     private static final int STRETCHES_MAX = 256;
 
     /**
-     * @param end the exclusive end of the stretch
-     * @param removed about how many removed rows a scan need not pass
+     * @param end the exclusive end of the range
+     * @param removed about how many removed rows a scan need not skip
      */
     private record Stretch(Bytes end, long removed) {}
 
-    /** A stretch of rows, without its end. */
+    /** A range of rows, without its end. */
     record Span(Bytes from, Bytes to) {}
 
     private final Family family;
@@ -50,7 +48,7 @@ final class EmptyStretches {
     }
 
     /**
-     * Records that a stretch of the store has no rows. It joins other stretches that it touches.
+     * Records that a range of the store has no rows. It joins other ranges that it touches.
      */
     void found(Bytes from, Bytes to, long removed) {
         if (removed < REMOVED_MIN || from.compareTo(to) >= 0) return;
@@ -109,7 +107,7 @@ final class EmptyStretches {
         return spans;
     }
 
-    /** The first row that can follow one. */
+    /** The smallest row key that is greater than this one. */
     static Bytes behind(Bytes row) {
         byte[] to = new byte[row.size() + 1];
         System.arraycopy(row.array(), row.arrayOffset(), to, 0, row.size());

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Executes commands one after the other. Each takes effect as a whole, or fails with an {@link
+ * Executes puts, deletes, transactions and lease expiry, one command after the other. Each takes effect as a whole, or fails with an {@link
  * Objection} and changes nothing.
  */
 final class Execution {
@@ -79,7 +79,7 @@ final class Execution {
         draft.begin();
     }
 
-    /** Executes a change if the keyspaces have room for it. */
+    /** Executes a change if the keyspaces have the quota for it. */
     private Outcome operate(Command.Change change) {
         Outcome outcome = step(change);
         keyspaces.weigh(draft.changes()).ifPresent(budget::object);
@@ -103,7 +103,7 @@ final class Execution {
 
     /**
      * Ends a lease, and removes its attached keys as one change. If the lease has more keys than
-     * one entry may look at, this removes only some. The lease ends with its last key.
+     * one entry may read, this removes only some. The lease ends with its last key.
      */
     Outcome end(long lease, Rules ofEntry, StoreBatch batch) {
         draft.begin();
@@ -121,7 +121,7 @@ final class Execution {
     }
 
     /**
-     * Ends due leases as one change, as many as one entry may. The first one has the budget of a
+     * Expires due leases as one change, as many as one entry may. The first one has the budget of a
      * revoke. A later one ends whole or waits for the next entry.
      */
     void endDue(long now, Rules ofEntry, StoreBatch batch) {

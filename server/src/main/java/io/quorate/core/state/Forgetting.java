@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes the history rows below the floor, a bounded number at a time. No request can reach these
+ * Finds the compacted history to purge: the rows below the floor (the compacted revision), a bounded number at a time. No request can reach these
  * rows, so each replica removes them at its own pace.
  *
  * <p>The walk over CHANGES finds the rows of HISTORY that lead to each change. It removes those
@@ -46,7 +46,7 @@ final class Forgetting {
         return new ForgottenPage(end, ways, rows);
     }
 
-    /** The row in HISTORY that leads to a change, if there is one. */
+    /** The index row in HISTORY that points to a change, if there is one. */
     private static Optional<Bytes> way(ChangeId change, Bytes value) {
         Bytes superseded = Rows.superseded(value);
         if (superseded.isEmpty() || !Past.isIndexed(VersionRow.headOf(superseded))) {

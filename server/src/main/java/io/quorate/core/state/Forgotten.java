@@ -3,7 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * History rows that no request can reach any more, found in a view of the current or an earlier
+ * Compacted history rows to purge, which no request can reach any more, found in a view of the current or an earlier
  * state.
  */
 public sealed interface Forgotten permits ForgottenPage, ForgottenStretch {

@@ -7,10 +7,10 @@ import io.quorate.core.store.StoreBatch;
 import java.util.List;
 
 /**
- * Rows of HISTORY that lead to compacted changes. They have to be removed before these changes.
+ * Index rows of HISTORY that point to compacted changes. They have to be removed before these changes.
  *
  * @param next the change after the last one of the page
- * @param ways the rows of HISTORY that lead to the changes of the page
+ * @param ways the rows of HISTORY that point to the changes of the page
  * @param rows the number of changes in the page
  */
 public record ForgottenPage(ChangeId next, List<Bytes> ways, int rows) implements Forgotten {

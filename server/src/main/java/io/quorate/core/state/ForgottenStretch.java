@@ -4,7 +4,7 @@ import io.quorate.core.store.Family;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * A stretch of changes to which no row of HISTORY leads any more.
+ * A range of changes to which no row of HISTORY leads any more.
  *
  * @param from the first change
  * @param to the change after the last one

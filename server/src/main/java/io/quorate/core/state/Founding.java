@@ -9,7 +9,7 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * The state with which a new group begins. Every member makes the same rows from the directory, so
+ * The initial state of a new group. Every member makes the same rows from the directory, so
  * the group's keyspace exists before its first entry, and a creation cannot end half done.
  */
 public final class Founding {
@@ -44,7 +44,7 @@ public final class Founding {
         long range = 1L + home.group().value() % RANGES;
         digest.put(batch, ID_BASE_KEY, Rows.index(range * IDS_A_GROUP));
         digest.put(batch, Rows.EPOCH_KEY, Rows.epoch(epoch));
-        // Members found a group at different times, so its log brings each later version.
+        // Members create a group at different times, so its log brings each later version.
         var version = new AgreedVersion(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));
         version.write(batch);

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The first revision that can be read. A compaction moves this floor at once on all replicas, and
+ * The compacted revision, or floor: the first revision that can be read. A compaction moves this floor at once on all replicas, and
  * each replica removes the older rows later ({@link Forgetting}).
  *
  * <p>Marks tell how old a revision is. A mark says which revision was the newest at a time of the
@@ -35,7 +35,7 @@ final class HistoryFloor implements StateTable {
     private long pendingFloor;
     private NavigableMap<Long, Long> pendingMarks;
 
-    /** The floor of a store. */
+    /** Loads the floor of a store. */
     HistoryFloor(Store store) {
         floor = store.get(Family.META, Rows.COMPACTED_KEY).map(Rows::compacted).orElse(0L);
         marks =

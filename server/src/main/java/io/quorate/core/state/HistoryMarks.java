@@ -3,7 +3,7 @@ package io.quorate.core.state;
 import java.util.OptionalLong;
 
 /**
- * Says for which revisions the state knows an age.
+ * Says for which revisions the state knows an age, for compaction by age. A mark pairs a log time with the newest revision at that time.
  *
  * @param isOutrun whether a revision was made after the newest mark
  * @param oldest the time of the log of the oldest mark

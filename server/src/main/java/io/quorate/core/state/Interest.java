@@ -3,7 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 
 /**
- * The changes that a watch wants to see, and which parts of them.
+ * The filter of a watch: which changes it receives, and which parts of them.
  *
  * @param span the keys
  * @param kinds puts, deletes or both
@@ -34,12 +34,12 @@ public record Interest(KeySpan span, Kinds kinds, Previous previous) {
         return new Interest(span, Kinds.ALL, Previous.LEFT_OUT);
     }
 
-    /** Whether an event is wanted. */
+    /** Whether an event matches. */
     public boolean wants(KeyEvent event) {
         return wantsKind(event.isDelete()) && span.contains(event.row());
     }
 
-    /** Whether a change of a key is wanted. The key is given as its row in LATEST. */
+    /** Whether a change of a key matches. The key is given as its row in LATEST. */
     boolean wants(Bytes row, boolean isDelete) {
         return wantsKind(isDelete) && span.contains(row);
     }
@@ -52,7 +52,7 @@ public record Interest(KeySpan span, Kinds kinds, Previous previous) {
         };
     }
 
-    /** The requested parts of a wanted event. */
+    /** The requested parts of a matching event. */
     public KeyEvent shown(KeyEvent event) {
         return switch (previous) {
             case SHOWN -> event;

@@ -3,18 +3,18 @@ package io.quorate.core.state;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The changes of the last batch, for watches. Nothing is kept while there are no watches. */
+/** Buffers the changes of the last batch for watches. Nothing is buffered while there are no watches. */
 public final class KeptEvents {
 
     private final List<KeyEvent> events = new ArrayList<>();
     private boolean areWanted;
 
-    /** Keeps changes from now on. This costs a copy of each change. */
+    /** Buffers changes from now on. This costs a copy of each change. */
     public void want() {
         areWanted = true;
     }
 
-    /** Stops keeping changes. */
+    /** Stops buffering changes. */
     public void dismiss() {
         areWanted = false;
         clear();
@@ -30,7 +30,7 @@ public final class KeptEvents {
         events.add(KeyEvent.kept(change.id(), change.row(), change.ended(), change.left()));
     }
 
-    /** The changes of the last batch, in their order, if they are kept. */
+    /** The changes of the last batch, in their order, if they are buffered. */
     public List<KeyEvent> all() {
         return List.copyOf(events);
     }

@@ -6,7 +6,7 @@ import io.quorate.core.command.Version;
 import java.util.Optional;
 
 /**
- * What one change did to a key.
+ * A watch event: what one change did to a key.
  *
  * @param change identifies the change
  * @param row the key's row in LATEST

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The replicated key-value state. It applies committed entries in log order, and serves reads from
+ * The replicated key-value state machine. It applies committed entries in log order, and serves reads from
  * the result. Only one thread may use it, but a {@link KeyValueView} may be read on another.
  *
  * <p>The revision counts the entries that changed something a client can see. No-ops and commands
@@ -75,13 +75,13 @@ public final class KeyValueMachine {
         this(store, new LatestCache(cacheBytes));
     }
 
-    /** The same, with a cache in the memory of another. */
+    /** The same, with a cache that shares the memory of another. */
     public KeyValueMachine(Store store, LatestCache shared) {
         this.cache = shared;
         moveTo(store);
     }
 
-    /** Continues from another store, which a snapshot brought, and clears the cache. */
+    /** Switches to another store, which a snapshot brought, and clears the cache. */
     public void moveTo(Store another) {
         this.store = another;
         this.cache = cache.another();
@@ -172,7 +172,7 @@ public final class KeyValueMachine {
         return comparison.verdict();
     }
 
-    /** The member whose state the operator keeps in the current division, if there is one. */
+    /** The member whose state the operator keeps in the current divergence, if there is one. */
     public Optional<NodeId> keptState() {
         return comparison.kept();
     }
@@ -223,12 +223,12 @@ public final class KeyValueMachine {
         return keyspaces;
     }
 
-    /** The directory after the last applied entry. Only group 1 has homes in it. */
+    /** The directory after the last applied entry. Only group 1 has locations in it. */
     public Directory directory() {
         return directory.committed();
     }
 
-    /** The time of the log at which the next thing is due; empty if nothing is. */
+    /** The time of the log at which the next lease or client expires, or rows of a deleted keyspace are due to be removed; empty if nothing is due. */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
         return Deadlines.earlier(clients.nextDeadline(), leases.nextDeadline());
@@ -295,7 +295,7 @@ public final class KeyValueMachine {
         return Optional.of(outcomes);
     }
 
-    /** About how many bytes of rows the entries of the last {@link #apply} have looked at. */
+    /** About how many bytes of rows the entries of the last {@link #apply} have touched. */
     public long lastWork() {
         return pending.work().bytes();
     }
@@ -380,7 +380,7 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Removes history rows that no request can reach any more.
+     * Purges history rows that no request can reach any more.
      *
      * @return false if the store cannot take that now; nothing has then changed
      */
@@ -389,7 +389,7 @@ public final class KeyValueMachine {
         return store.writeAndClear(batch);
     }
 
-    /** The changes of the last {@link #apply}, if somebody has asked to keep them. */
+    /** The changes of the last {@link #apply}, if buffering is enabled. */
     public KeptEvents events() {
         return events;
     }

@@ -13,7 +13,7 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * The key-value state at the moment when the view was taken, with all earlier revisions. One thread
+ * A read-only MVCC snapshot: the key-value state at the moment when the view was taken, with all earlier revisions. One thread
  * at a time may use it, and any thread may.
  */
 public final class KeyValueView implements AutoCloseable {
@@ -43,8 +43,8 @@ public final class KeyValueView implements AutoCloseable {
     }
 
     /**
-     * The digest that the state kept while it changed. The rows have the same digest unless they
-     * are damaged.
+     * The digest that the state maintained while it changed. The rows have the same digest unless they
+     * are corrupt.
      */
     public Digest digest() {
         return digest;
@@ -86,7 +86,7 @@ public final class KeyValueView implements AutoCloseable {
      * The live keys of a range, ascending.
      *
      * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key behind the range; empty for none
+     * @param endOrEmpty the key after the range; empty for none
      */
     public RangeCursor range(int keyspace, Bytes start, Bytes endOrEmpty) {
         Bytes from = Rows.begin(keyspace, start);
@@ -98,7 +98,7 @@ public final class KeyValueView implements AutoCloseable {
      * The keys of a range that were live at a revision, ascending.
      *
      * @param start the first key; empty for the keyspace's first
-     * @param endOrEmpty the key behind the range; empty for none
+     * @param endOrEmpty the key after the range; empty for none
      * @param at at most {@link #revision()}
      */
     public RangeCursor rangeAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {
@@ -126,7 +126,7 @@ public final class KeyValueView implements AutoCloseable {
     }
 
     /**
-     * The first revision that can be read, and the first whose changes can be shown. 0 if history
+     * The first revision that can be read, and the first whose changes can be served. 0 if history
      * was never compacted.
      */
     public long compactedRevision() {

@@ -39,7 +39,7 @@ public final class KeyspaceTable implements StateTable {
     private final Map<String, Integer> names = new TreeMap<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
-    /** A founded group ends with its keyspace, so no entries need to remove the rows. */
+    /** A group other than the first ends with its keyspace, so no entries need to remove the rows. */
     private final boolean keepsDeleted;
 
     private int last = Keyspaces.DEFAULT;
@@ -204,7 +204,7 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /**
-     * Checks whether the changed keyspaces have room for a command's changes; empty if all have.
+     * Checks whether the changed keyspaces have the quota for a command's changes; empty if all have.
      */
     Optional<Objection> weigh(List<Draft.Change> changes) {
         Map<Keyspace, Usage> growth = new LinkedHashMap<>();
@@ -274,7 +274,7 @@ public final class KeyspaceTable implements StateTable {
         return IntStream.concat(before.limit(1), inBatch).min();
     }
 
-    /** Forgets a deleted keyspace that has no rows any more. */
+    /** Removes a deleted keyspace that has no rows any more. */
     void forget(int id) {
         changed.put(id, Optional.empty());
     }

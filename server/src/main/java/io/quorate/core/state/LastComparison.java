@@ -14,7 +14,7 @@ import io.quorate.core.store.StoreBatch;
 import java.util.Optional;
 
 /**
- * The members' last reports on their states, and the verdict on them. They are rows of META, which
+ * The last corruption check: the members' reports on their digests, and the verdict on them. They are rows of META, which
  * snapshots contain and the digest does not cover.
  */
 final class LastComparison implements StateTable {
@@ -25,10 +25,10 @@ final class LastComparison implements StateTable {
     /** The row with the index of that entry. */
     private static final Bytes COMPARED_AT_KEY = Bytes.utf8("di");
 
-    /** The row with the index of the last such entry after which the states were divided. */
+    /** The row with the index of the last such entry after which the states had diverged. */
     private static final Bytes DIVIDED_AT_KEY = Bytes.utf8("dd");
 
-    /** The row with the last {@link Command.KeepState} of the current division. */
+    /** The row with the last {@link Command.KeepState} of the current divergence. */
     private static final Bytes KEPT_KEY = Bytes.utf8("dk");
 
     private record Compared(long at, DigestReports reports, DigestVerdict verdict) {
@@ -48,7 +48,7 @@ final class LastComparison implements StateTable {
     private Optional<NodeId> committedKept;
     private Optional<NodeId> pendingKept;
 
-    /** That of a store. */
+    /** Loads the table from a store. */
     LastComparison(Store store) {
         long at = index(store, COMPARED_AT_KEY);
         DigestReports reports =
@@ -99,12 +99,12 @@ final class LastComparison implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** The member whose state the operator keeps in the current division. */
+    /** The member whose state the operator keeps in the current divergence. */
     Optional<NodeId> kept() {
         return committedKept;
     }
 
-    /** Records the operator's choice, unless the division has ended meanwhile. */
+    /** Records the operator's choice, unless the divergence has ended meanwhile. */
     Outcome keep(Command.KeepState keep, StoreBatch batch) {
         if (pending.leavesThemDivided()) {
             pendingKept = Optional.of(keep.member());

@@ -8,7 +8,7 @@ import java.util.Optional;
  * Caches rows of LATEST that were recently written or read, so that a write need not read the
  * version that it supersedes. Writes go through it, so it always agrees with the store.
  *
- * <p>The caches of a node share their memory, and new rows push out the oldest of any group. One
+ * <p>The caches of a node share their memory, and new rows evict the oldest of any group. One
  * loop owns them all, but any thread may make {@link #another}.
  */
 public final class LatestCache {
@@ -18,7 +18,7 @@ public final class LatestCache {
 
     private final RowRing rows;
 
-    /** Drawn at the first use, which is on the loop. */
+    /** Assigned at the first use, which is on the loop. */
     private int owner;
 
     /** Creates a cache with new memory of about this size. */

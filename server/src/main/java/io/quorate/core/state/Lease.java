@@ -6,7 +6,7 @@ import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
 
 /**
- * A lease. When it ends, the attached keys are removed.
+ * A lease's time to live and deadline. When it ends, the attached keys are removed.
  *
  * @param ttlNanos the full time to live
  * @param deadline the time of the log at which the lease ends; {@link #ENDED} if it has ended, but

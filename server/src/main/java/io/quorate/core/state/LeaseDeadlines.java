@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The deadlines of leases, and the order in which due leases end. */
+/** The deadlines of leases, and the order in which leases expire. */
 final class LeaseDeadlines {
 
     /** Leases that clients hold. They end first, because another client may wait for a lock. */

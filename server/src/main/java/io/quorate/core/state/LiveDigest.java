@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The digest of the live state, updated with every change. It is a row of META, written in the same
+ * The digest of the live state, updated incrementally with every change, to detect corruption and divergence. It is a row of META, written in the same
  * batch as the rows that it counts. {@link Digested} says which rows these are.
  */
 final class LiveDigest implements StateTable {
 
-    /** How many rows are remembered: enough for the time, and for the busy keyspaces. */
+    /** How many rows are cached: enough for the time, and for the busy keyspaces. */
     private static final int KNOWN_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();

@@ -41,7 +41,7 @@ final class LiveRows {
         passedInBatch.clear();
     }
 
-    /** Shows the rows of a range, ascending, until the visitor stops. */
+    /** Visits the rows of a range, ascending, until the visitor stops. */
     void visit(StoreView view, Span range, Draft.Visitor visitor) {
         List<ScanLayer> layers = layers(view, range);
         try {

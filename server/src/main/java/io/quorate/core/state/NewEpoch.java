@@ -11,14 +11,14 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 /**
- * Turns a saved state into that of a new cluster. The old cluster may have continued after the
+ * Begins a new epoch when a backup is restored, which turns the saved state into that of a new cluster. The old cluster may have continued after the
  * state was saved. It may have given out revisions, numbers of keyspaces, and ids of clients and
  * leases that the saved state does not know, and their owners may now send requests to the new
  * cluster. So all these numbers continue far above those of the saved state, and on every member of
  * the new cluster at the same place.
  *
  * <p>The new state has no members, no reports on states and no registered clients, because the
- * clients may have received answers that the saved table does not know.
+ * clients may have received responses that the saved table does not know.
  */
 final class NewEpoch {
 

@@ -10,7 +10,7 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Finds the version that a key had at a past revision. A row of CHANGES has the version that the
+ * Finds the version that a key had at a past revision (MVCC). A row of CHANGES has the version that the
  * change superseded, and each version names the change that made it. So there is a chain from a
  * key's latest version back to its creation. HISTORY leads into the chain at every {@link
  * #STRIDE}th version and at each delete, so no walk is longer than that.
@@ -99,7 +99,7 @@ final class Past {
         return Optional.empty();
     }
 
-    /** The first row of HISTORY after a revision that leads into the past of a key. */
+    /** The first row of HISTORY after a revision that points into the version chain of a key. */
     private static Optional<ChangeId> wayBehind(StoreView view, Bytes row, ChangeId change) {
         Bytes from = Rows.historyOf(row, change.revision() + 1);
         Bytes to = Rows.historyOf(row, Long.MAX_VALUE);

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The keys of a range that were live at a past revision. It merges LATEST and HISTORY in the order
- * of keys. If the latest version of a key is old enough, it is the answer. Otherwise the search
+ * of keys. If the latest version of a key is old enough, it is the result. Otherwise the search
  * begins at the nearest row of HISTORY ({@link Past}).
  */
 final class PastKeys implements RangeCursor.Keys {

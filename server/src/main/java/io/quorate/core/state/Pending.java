@@ -21,7 +21,7 @@ final class Pending implements StateTable {
     private long committedRevision;
     private long revision;
 
-    /** Continues from a store at this revision, and keeps what is known of its rows up to date. */
+    /** Continues from a store at this revision, and keeps the caches of its rows up to date. */
     Pending(Store store, LatestCache cache, EmptyStretches empty, long revision) {
         this.store = store;
         this.cache = cache;
@@ -37,7 +37,7 @@ final class Pending implements StateTable {
         revision = committedRevision;
     }
 
-    /** Counts what the entries of the batch have looked at. */
+    /** Counts what the entries of the batch have touched. */
     BatchWork work() {
         return work;
     }

@@ -56,7 +56,7 @@ public final class RangeCursor implements AutoCloseable {
         for (long left = count; left > 0 && ahead.isPresent(); left--) ahead = keys.next();
     }
 
-    /** Whether the range was too large to sort. It then shows no keys. */
+    /** Whether the range was too large to sort. It then returns no keys. */
     public boolean isTooMuch() {
         return keys.isTooMuch();
     }

@@ -29,7 +29,7 @@ public final class RevisionJumps {
         this.jumps = jumps;
     }
 
-    /** Those of a store. */
+    /** Loads the jumps from a store. */
     static RevisionJumps of(Store store) {
         NavigableMap<Long, Long> jumps = new TreeMap<>();
         Bytes row = store.get(Family.META, KEY).orElse(Bytes.EMPTY);

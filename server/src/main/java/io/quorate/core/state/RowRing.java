@@ -7,13 +7,12 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The memory of all {@link LatestCache}s of a node. Each row has an owner, and only the owner finds
+ * The ring buffer that is the memory of all {@link LatestCache}s of a node. Each row has an owner, and only the owner finds
  * it.
  *
- * <p>All rows are in one ring of bytes, which the garbage collector need not walk: {@code key hash,
- * room, key length, row length, key, row}, aligned to eight bytes. A new row of a key takes the old
- * one's place if it fits. Otherwise it goes to the ring's head and pushes out what is there. A
- * table with buckets of eight finds the rows by hash. A ninth row in a bucket pushes out one of the
+ * <p>All rows are in one array of bytes, which the garbage collector need not walk: {@code key hash, capacity, key length, row length, key, row}, aligned to eight bytes. A new row of a key takes the old
+ * one's place if it fits. Otherwise it goes to the buffer's head and evicts what is there. A
+ * table with buckets of eight finds the rows by hash. A ninth row in a bucket evicts one of the
  * eight, so keys that are chosen to collide cost hits but never time.
  */
 final class RowRing {
@@ -25,14 +24,14 @@ final class RowRing {
     private static final int HEADER_BYTES = 16;
     private static final int ALIGNMENT = 8;
 
-    /** One slot for so many bytes of the ring. */
+    /** One slot for so many bytes of the buffer. */
     private static final int BYTES_PER_SLOT = 128;
 
     private static final int BUCKET = 8;
     private static final long FREE = 0;
 
     /**
-     * A row larger than this part of the ring is not cached, because it would push out too many
+     * A row larger than this part of the buffer is not cached, because it would evict too many
      * others.
      */
     private static final int PARTS = 16;
@@ -41,7 +40,7 @@ final class RowRing {
     private final long[] slots;
     private final int bucketMask;
 
-    /** Where the next row goes. The oldest rows follow it, up to the ring's end or a gap. */
+    /** Where the next row goes. The oldest rows follow it, up to the buffer's end or a gap. */
     private int head;
 
     /** Where the first row begins that is not overwritten yet, at or after the head. */
@@ -55,7 +54,7 @@ final class RowRing {
     /**
      * Creates a cache of about this size.
      *
-     * @param bytes the size of the ring; the table needs a sixteenth to an eighth of that in
+     * @param bytes the size of the buffer; the table needs a sixteenth to an eighth of that in
      *     addition
      */
     RowRing(int bytes) {
@@ -72,7 +71,7 @@ final class RowRing {
         return ++lastOwner;
     }
 
-    /** The row of a key. It shares the ring's array, so copy what you need beyond the next call. */
+    /** The row of a key. It shares the buffer's array, so copy what you need beyond the next call. */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();
@@ -105,7 +104,7 @@ final class RowRing {
         slots[slotFor(hash)] = entry(hash, at);
     }
 
-    /** Forgets the row of a key. */
+    /** Removes the row of a key. */
     void remove(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot >= 0) slots[slot] = FREE;

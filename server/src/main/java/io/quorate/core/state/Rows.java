@@ -10,7 +10,7 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Varints;
 
 /**
- * Encodes and decodes the rows of the store.
+ * The storage layout of the state machine: encodes and decodes the rows of the store.
  *
  * <ul>
  *   <li>{@link Family#LATEST} maps {@code keyspace, key} to the live version ({@link VersionRow}).
@@ -40,7 +40,7 @@ import io.quorate.core.store.Varints;
  *   <li>{@code 'p' 'j'}: the skipped revisions ({@link RevisionJumps})
  *   <li>{@code 's', keyspace} and {@code 's'}: a keyspace, and the highest number of one ({@link
  *       KeyspaceRows})
- *   <li>{@code 'g'}: the directory, once a keyspace has got a home ({@link DirectoryTable})
+ *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@link DirectoryTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@link Founding})
  *   <li>{@code 'd'}: the digest ({@link Digested})
  *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
@@ -62,12 +62,12 @@ public final class Rows {
     /** The format until the cluster's version is raised: older releases open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;
 
-    /** The row of {@link Family#META} that says the format, as one number. */
+    /** The row of {@link Family#META} that holds the format, as one number. */
     public static final Bytes FORMAT_KEY = Bytes.utf8("f");
 
     static final Bytes APPLIED_KEY = Bytes.utf8("a");
 
-    /** The row of {@link Family#META} with the group's members, as the last entry said them. */
+    /** The row of {@link Family#META} with the group's members, as the last entry set them. */
     static final Bytes MEMBERS_KEY = Bytes.utf8("m");
 
     /** The row of {@link Family#META} that counts how often the state was restored. */
@@ -79,7 +79,7 @@ public final class Rows {
     /** The row of {@link Family#META} with the revision before which history is compacted. */
     static final Bytes COMPACTED_KEY = Bytes.utf8("p");
 
-    /** The row of {@link Family#META} that says which revision stood at which times of the log. */
+    /** The row of {@link Family#META} that says which revision was the newest at which times of the log. */
     static final Bytes MARKS_KEY = Bytes.utf8("pm");
 
     private static final int KEYSPACE_OF_ONE_BYTE_MAX = 0xFE;
@@ -99,7 +99,7 @@ public final class Rows {
         return Bytes.wrap(to);
     }
 
-    /** The format that a value of {@link #FORMAT_KEY} says. */
+    /** Decodes a value of {@link #FORMAT_KEY}. */
     public static int format(Bytes value) {
         return new RowReader(value, "the format row").intVarint();
     }
@@ -109,7 +109,7 @@ public final class Rows {
         return format(version);
     }
 
-    /** The version that such a row says. */
+    /** Decodes the version in such a row. */
     static int version(Bytes value) {
         return new RowReader(value, "the version row").intVarint();
     }
@@ -124,7 +124,7 @@ public final class Rows {
         return eightBytes(nanos);
     }
 
-    /** The time that a value of {@link #TIME_KEY} says. */
+    /** Decodes a value of {@link #TIME_KEY}. */
     static long time(Bytes value) {
         RowReader reader = new RowReader(value, "the time row");
         long nanos = reader.fixedLong();
@@ -138,7 +138,7 @@ public final class Rows {
         return Bytes.wrap(to);
     }
 
-    /** The epoch that a value of {@link #EPOCH_KEY} says. */
+    /** Decodes a value of {@link #EPOCH_KEY}. */
     static long epoch(Bytes value) {
         RowReader reader = new RowReader(value, "the epoch row");
         long epoch = reader.fixedLong();
@@ -146,7 +146,7 @@ public final class Rows {
         return epoch;
     }
 
-    /** What {@link #APPLIED_KEY} says: how far the rows have come. */
+    /** The value of {@link #APPLIED_KEY}: the last applied entry, and the revision after it. */
     record Applied(LogId id, long revision) {
 
         static final Applied NOTHING = new Applied(LogId.NONE, 0);
@@ -174,7 +174,7 @@ public final class Rows {
         return eightBytes(revision);
     }
 
-    /** What a value of {@link #COMPACTED_KEY} says. */
+    /** Decodes a value of {@link #COMPACTED_KEY}. */
     static long compacted(Bytes value) {
         return BigEndian.getLong(value, 0);
     }
@@ -184,7 +184,7 @@ public final class Rows {
         return eightBytes(index);
     }
 
-    /** The index that such a value says. */
+    /** Decodes such a value. */
     static long index(Bytes value) {
         return BigEndian.getLong(value, 0);
     }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The rows of one layer of {@link LiveRows} that no later layer has changed, during one scan.
  *
- * <p>A scan also reads rows that it never shows, and that the entry's {@link Budget} therefore does
+ * <p>A scan also reads rows that it never returns, and that the entry's {@link Budget} therefore does
  * not count: those that a later layer hides, and the one after the place where it stops. So it
  * notes where it has read them, and later scans of the same entry do not read them again.
  */
@@ -32,7 +32,7 @@ final class ScanLayer {
 
     /**
      * @param source opens the layer's rows in a span
-     * @param passed where earlier scans of this entry found nothing to show
+     * @param passed where earlier scans of this entry found nothing to return
      */
     ScanLayer(
             Span range,

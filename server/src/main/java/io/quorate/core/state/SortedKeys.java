@@ -63,7 +63,7 @@ final class SortedKeys implements RangeCursor.Keys {
         return KEPT_BYTES + kept.bytes();
     }
 
-    /** Whether there was too much to sort. No keys are shown then. */
+    /** Whether there was too much to sort. No keys are returned then. */
     @Override
     public boolean isTooMuch() {
         return isTooMuch;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The stored rows that attach keys to leases, for an entry that ends many leases. A single cursor
+ * Reads the stored rows that attach keys to leases, for an entry that ends many leases. A single cursor
  * finds the keys of all leases that have only one key.
  */
 final class StoredAttachments implements AutoCloseable {
@@ -43,8 +43,8 @@ final class StoredAttachments implements AutoCloseable {
     }
 
     /**
-     * The row of a lease with a single key; empty if a damaged state has lost it, which other
-     * members will replace. The cursor stops there, because it would otherwise pass rows of leases
+     * The row of a lease with a single key; empty if a corrupt state has lost it, which other
+     * members will replace. The cursor stops there, because it would otherwise have to skip the tombstones of leases
      * that have ended.
      */
     Optional<Bytes> only(long lease) {

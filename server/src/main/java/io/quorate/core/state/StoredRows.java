@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The stored rows of a stretch of a family, ascending. Each row is read only when it is needed. The
- * iterator remembers empty stretches that it finds on the way.
+ * Iterates over the stored rows of a range of a column family, ascending. Each row is read only when it is needed. The
+ * iterator remembers empty ranges that it finds on the way.
  *
  * @param <R> the decoded value of a row
  */
@@ -69,7 +69,7 @@ final class StoredRows<R> implements Iterator<Map.Entry<Bytes, R>>, AutoCloseabl
         return true;
     }
 
-    /** Checks how many removed rows the cursor had to pass. */
+    /** Checks how many tombstones the cursor had to skip. */
     private void learn(StoreCursor moved) {
         long removed = moved.passed() - passed;
         passed += removed;

@@ -1,7 +1,7 @@
 package io.quorate.core.store;
 
 /**
- * The families of rows, each sorted separately. Each family adds a file to every flush, so there
+ * The column families of the store, each sorted separately. Each family adds a file to every flush, so there
  * are only these four. New kinds of rows go into {@link #META} under their own prefix.
  */
 public enum Family {

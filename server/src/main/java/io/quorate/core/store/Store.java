@@ -5,7 +5,7 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * The port to the database below the state machine: four families of rows in unsigned byte order.
+ * The port to the database below the state machine: four column families of rows in unsigned byte order.
  *
  * <p>A batch is atomic. It is in memory at once, and on the disk after a flush. After a crash the
  * store holds the state after some batch, the same one for all families, and at least as new as the

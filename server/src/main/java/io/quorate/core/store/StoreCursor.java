@@ -6,7 +6,7 @@ import io.quorate.core.Bytes;
 public interface StoreCursor extends AutoCloseable {
 
     /**
-     * Passing this many removed rows costs about as much as starting the scan again behind them.
+     * Skipping this many tombstones costs about as much as starting the scan again after them.
      */
     int PASSES_PER_SEEK = 64;
 
@@ -26,7 +26,7 @@ public interface StoreCursor extends AutoCloseable {
     void seek(Bytes key);
 
     /**
-     * About how many removed or replaced rows the cursor has passed since its creation. They
+     * About how many removed or replaced rows the cursor has skipped since its creation. They
      * determine how long the search for the next row takes. Only the thread that created the cursor
      * may ask. A store that cannot tell returns 0.
      */

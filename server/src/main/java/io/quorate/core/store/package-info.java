@@ -1,5 +1,5 @@
 /**
- * How rows are kept: the port to a database of sorted rows that are written in atomic batches, and
+ * Storage of rows: the port to a database of sorted rows that are written in atomic batches, and
  * the encoding of numbers and bytes in them. It must not know what the rows mean, nor which
  * database is used.
  *

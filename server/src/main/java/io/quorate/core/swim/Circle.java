@@ -59,7 +59,7 @@ final class Circle {
         return Optional.of(order.get(turn));
     }
 
-    /** Some members, chosen at random, that can probe a target for this one. */
+    /** Some members, chosen at random, that can relay an indirect probe (ping-req) to a target. */
     List<NodeId> witnesses(Peer target, int most) {
         int first = random.nextInt(order.size());
         return IntStream.range(first, first + order.size())

@@ -11,9 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Turns news into verdicts (SWIM, 4.2). The last period of each suspicion is a last call: a ping of
- * this member's own. So nobody who answers this member dies by hearsay, such as the old accusations
- * that cross a partition when it heals.
+ * The suspicion mechanism (SWIM, 4.2): turns gossiped updates into each member's liveness. In the last period of each suspicion, this member sends a final ping of its own. So a member that responds to this one is never declared dead on gossip alone, such as the old accusations that cross a partition when it heals.
  */
 final class Judging implements Timed {
 
@@ -68,14 +66,14 @@ final class Judging implements Timed {
         return !suspicions.isEmpty();
     }
 
-    /** It is a member no more. */
+    /** The peer is no longer a member. */
     void forget(Peer peer) {
         suspicions.remove(peer.id);
         rumours.drop(peer.id);
         judge(peer, Verdict.UNKNOWN);
     }
 
-    /** The answers to the last calls may lie unread, or were dropped. */
+    /** The acks of the final pings may still be unread, or may have been dropped. */
     void repeatLastCalls() {
         suspicions.values().forEach(each -> each.lastCallNanos = OptionalLong.empty());
     }

@@ -1,7 +1,7 @@
 package io.quorate.core.swim;
 
 /**
- * How much this member doubts itself (Lifeguard, IV.A). A slow member misses answers that were sent
+ * The local health multiplier (Lifeguard, IV.A): a higher score means that this member is slower. A slow member misses acks that were sent
  * in time, so it waits longer for them.
  */
 final class LocalHealth {
@@ -27,7 +27,7 @@ final class LocalHealth {
         return slowness;
     }
 
-    /** How long an answer may take. */
+    /** The timeout of a probe. */
     long patienceNanos() {
         return pace.periodNanos() * (slowness + 1);
     }

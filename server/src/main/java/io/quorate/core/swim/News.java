@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What members tell each other about one of them. Deaths are no news: each member judges by itself.
+ * A gossiped update about one member. Deaths are not gossiped: each member decides them by itself.
  *
  * @param incarnation only the member raises it, to refute all accusations so far (SWIM, 4.2). It
  *     wraps around, so no accusation is too high to be refuted
@@ -47,7 +47,7 @@ public record News(NodeId member, int incarnation, List<NodeId> accusers) {
         return new News(member, incarnation, both);
     }
 
-    /** The room that it takes in a datagram. */
+    /** Its size in a datagram. */
     int bytes() {
         int bytes = bytes(member) + Integer.BYTES + 1;
         for (NodeId accuser : accusers) bytes += bytes(accuser);

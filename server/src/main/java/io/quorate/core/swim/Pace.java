@@ -16,14 +16,14 @@ record Pace(long periodNanos) {
         return GRACE_PERIODS * periodNanos;
     }
 
-    /** A tick that is later than this shows that the process stood still. */
+    /** A tick that is later than this shows that the process was paused. */
     long lateNanosMax() {
         return periodNanos / 2;
     }
 
     /**
      * How long a suspect has to refute. It shrinks with the logarithm of the accusers (Lifeguard,
-     * IV.B), and grows with that of the members, as the time does in which news spreads.
+     * IV.B), and grows with that of the members, as the time does in which gossip spreads.
      */
     long suspicionNanos(int accusers, int members) {
         int enough = Math.clamp(members - 1, 2, News.ACCUSERS_MAX);

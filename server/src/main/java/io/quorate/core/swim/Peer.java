@@ -10,7 +10,7 @@ final class Peer {
     News news;
     Verdict verdict = Verdict.UNKNOWN;
 
-    /** The link, until the member has answered a datagram, and after it has missed one. */
+    /** The link, until the member has acknowledged a datagram, and after it has missed one. */
     Way way = Way.LINK;
 
     /** How many of its turns have passed without a probe since the last one. */

@@ -3,8 +3,7 @@ package io.quorate.core.swim;
 import io.quorate.core.NodeId;
 
 /**
- * One question whether a member is alive. Each message names its probe in full, so those who pass
- * it on remember nothing.
+ * One check whether a member is alive. Each message names its probe in full, so relays keep no state.
  *
  * @param number tells the probes of one prober apart
  */

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Probes one member in each period (SWIM, 3.1). Halfway through, it turns to the link and to
- * witnesses. At the end, it accuses a target that has answered nobody.
+ * Probes one member in each period (SWIM, 3.1). Halfway through, it retries over the link, and indirectly through other members (relays). At the end, it accuses a target that has responded to nobody.
  */
 final class Probing {
 
@@ -21,9 +20,9 @@ final class Probing {
     private static final int TURNS_SPARED_MAX = 25;
 
     /**
-     * A probe without an answer so far.
+     * A probe without an ack so far.
      *
-     * @param news of the target when it began; a later incarnation has not missed this probe
+     * @param news the target's state when the probe began; a later incarnation has not missed this probe
      */
     private record Open(Probe probe, Peer target, News news) {}
 
@@ -59,13 +58,13 @@ final class Probing {
         else spare(nowNanos, next.get());
     }
 
-    /** The next turn comes on a beat, where the node wakes for its heartbeats anyway. */
+    /** The next turn comes at a multiple of the period, when the node wakes for its heartbeats anyway. */
     private void spare(long nowNanos, Peer target) {
         target.turnsSpared++;
         endNanos = OptionalLong.of(Alarm.nextBeat(nowNanos, pace.periodNanos()));
     }
 
-    /** While all is well, heartbeats are proof enough. That spares an idle node most probes. */
+    /** While all is well, heartbeats are proof enough. So an idle node skips most probes. */
     private boolean needsProbe(Peer target, List<NodeId> talkers) {
         boolean isWell = target.verdict == Verdict.ALIVE && target.way == Way.DATAGRAM;
         return !isWell

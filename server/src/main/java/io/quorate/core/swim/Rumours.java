@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The news that this member still spreads, at most one piece for each member (SWIM, 4.1). */
+/** The gossip queue: the updates that this member still piggybacks on its messages, at most one for each member (SWIM, 4.1). */
 final class Rumours {
 
-    /** A rumour is told so many times the binary logarithm of the number of members. */
+    /** An update is sent so many times the binary logarithm of the number of members. */
     private static final int TELLINGS_FACTOR = 3;
 
     private static final class Rumour {
@@ -32,7 +32,7 @@ final class Rumours {
         rumours.removeIf(rumour -> rumour.news.member().equals(member));
     }
 
-    /** Fills the news of a message up with the rumours that were told least often. */
+    /** Fills a message up with the updates that were sent least often. */
     void addTo(List<News> news, int members) {
         if (rumours.isEmpty()) return;
         int room = SwimMessage.NEWS_BYTES_MAX;

@@ -11,9 +11,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One member's failure detector. {@link Probing} finds those that do not answer, {@link Judging}
- * gives them time to refute that, and {@link Voice} sends. This class dispatches, and answers the
- * probes of others.
+ * One member's failure detector. {@link Probing} finds those that do not respond, {@link Judging}
+ * gives them time to refute that, and {@link Voice} sends. This class dispatches, and acknowledges the probes of others.
  */
 public final class Swim implements Machine<SwimInput, SwimEffect> {
 
@@ -75,7 +74,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         return wakeNanos;
     }
 
-    /** This member stood still, so the silence of the others says nothing about them. */
+    /** This member was paused, so the silence of the others says nothing about them. */
     private void resume(long nowNanos) {
         health.worsen();
         judging.repeatLastCalls();
@@ -96,7 +95,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         if (hasRefuted) refuted(message);
     }
 
-    /** Strangers get an answer too: a new member is probed before its log names the others. */
+    /** Unknown nodes get an ack too: a new member is probed before its log names the others. */
     private void pinged(NodeId from, Probe probe, Way way) {
         if (probe.target().equals(self)) {
             voice.send(from, Kind.ACK, probe, way);
@@ -113,7 +112,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         else if (isFirstHand) voice.send(probe.prober(), Kind.ACK, probe);
     }
 
-    /** The bearer of an accusation gets the refutation at once. The answer to a ping has it. */
+    /** The sender of an accusation gets the refutation at once. The ack of a ping already carries it. */
     private void refuted(SwimMessage accusing) {
         refutations++;
         health.worsen();

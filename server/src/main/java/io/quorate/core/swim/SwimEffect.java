@@ -5,9 +5,9 @@ import io.quorate.core.NodeId;
 /** What {@link Swim} asks for. */
 public sealed interface SwimEffect {
 
-    /** Send a message, or drop it if that way is closed. */
+    /** Send a message, or drop it if that transport is closed. */
     record Send(SwimMessage message, Way way) implements SwimEffect {}
 
-    /** The verdict on a member has changed. The first and the last one are unknown. */
+    /** The liveness of a member has changed. The first and the last one are unknown. */
     record Judged(NodeId member, Verdict before, Verdict now) implements SwimEffect {}
 }

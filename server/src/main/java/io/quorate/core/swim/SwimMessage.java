@@ -5,22 +5,22 @@ import io.quorate.core.NodeId;
 import java.util.List;
 
 /**
- * One step of a probe, and the news that rides along (SWIM, 4.1).
+ * One step of a probe, and the updates that are piggybacked on it (SWIM, 4.1).
  *
  * @param to whom it is meant for, because another member may have taken over the address
  */
 public record SwimMessage(NodeId from, NodeId to, Kind kind, Probe probe, List<News> news) {
 
-    /** With this much news and the longest ids, a message still fits a datagram. */
+    /** With this many bytes of updates and the longest ids, a message still fits a datagram. */
     static final int NEWS_BYTES_MAX = 900;
 
     /** The steps. Their order is part of the format of datagrams. */
     public enum Kind {
-        /** To the target, or to a witness who passes it on: the paper's ping and ping-req. */
+        /** To the target, or to a relay that forwards it: the paper's ping and ping-req. */
         PING,
         /** From the target, back the way that the ping came. */
         ACK,
-        /** From a witness. Like Lifeguard's nack, it shows the prober that others hear it. */
+        /** From a relay. Like Lifeguard's nack, it shows the prober that others hear it. */
         RECEIPT
     }
 }

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 /**
  * What a member knows at a moment.
  *
- * @param verdicts on all others that it probes
- * @param byDatagram those of them that answer its datagrams
- * @param slowness from 0 to 8: by how many periods it stretches each probe, as it doubts itself
+ * @param verdicts of all others that it probes
+ * @param byDatagram those of them that acknowledge its datagrams
+ * @param slowness from 0 to 8: by how many periods it extends each probe's timeout, because it is slow itself
  * @param refutations how often it has refuted an accusation
  */
 public record SwimStatus(
@@ -21,12 +21,12 @@ public record SwimStatus(
         int slowness,
         long refutations) {
 
-    /** The verdict on any node. */
+    /** The liveness of any node. */
     public Verdict on(NodeId member) {
         return verdicts.getOrDefault(member, Verdict.UNKNOWN);
     }
 
-    /** The members with this verdict. */
+    /** The members with this liveness. */
     public SortedSet<NodeId> all(Verdict verdict) {
         var all = new TreeSet<>(verdicts.keySet());
         all.removeIf(member -> on(member) != verdict);

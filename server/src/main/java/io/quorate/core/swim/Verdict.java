@@ -1,6 +1,6 @@
 package io.quorate.core.swim;
 
-/** What one member believes about another. */
+/** Whether one member believes another to be alive, suspect or dead. */
 public enum Verdict {
     /** Nothing was heard of it yet, or it is not probed. */
     UNKNOWN,

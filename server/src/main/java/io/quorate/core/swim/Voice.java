@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Speaks for this member: it owns the incarnation, and gives each message its news and its way. */
+/** Sends this member's messages. It owns the incarnation, and gives each message its updates and its transport. */
 final class Voice {
 
     private final Circle circle;
@@ -24,7 +24,7 @@ final class Voice {
     }
 
     /**
-     * Outbids an accusation of this member, unless it has done so before. The accusation says which
+     * Refutes an accusation of this member with a higher incarnation, unless it has done so before. The accusation says which
      * incarnation it takes, so none has to survive a restart.
      */
     boolean refute(News news) {
@@ -41,14 +41,14 @@ final class Voice {
         return probe;
     }
 
-    /** Sends to a member by the way that works. */
+    /** Sends to a member over the transport that works. */
     void send(NodeId to, Kind kind, Probe probe) {
         circle.find(to).ifPresent(peer -> send(to, kind, probe, peer.way));
     }
 
     /**
-     * A suspect learns of the suspicion from every message (Lifeguard, IV.C). Prober and witness
-     * tell each other what they know of the target. So nothing depends on a rumour's luck.
+     * A suspect learns of the suspicion from every message (Lifeguard, IV.C). Prober and relay
+     * tell each other what they know of the target. So nothing depends on the luck of gossip.
      */
     void send(NodeId to, Kind kind, Probe probe, Way way) {
         var news = new ArrayList<News>();

@@ -1,8 +1,8 @@
 package io.quorate.core.swim;
 
-/** How a message travels. Both ways may lose it. */
+/** The transport of a message: UDP or the peer connection. Both may lose it. */
 public enum Way {
-    /** By itself. That is cheap and waits behind nothing, but some networks do not allow it. */
+    /** As a UDP datagram. That is cheap and waits behind nothing, but some networks do not allow it. */
     DATAGRAM,
     /** On the connection that carries all other messages to the member. */
     LINK

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Collects the members' reports on the newest entry that any of them has reported on. */
+/** Collects the members' digest reports on the newest entry that any of them has reported on. */
 final class Collecting {
 
     private final SortedMap<NodeId, Said> said = new TreeMap<>();

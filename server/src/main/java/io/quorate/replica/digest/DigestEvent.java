@@ -5,17 +5,17 @@ import io.quorate.core.command.DigestVerdict;
 
 import java.util.SortedSet;
 
-/** An event about digests, for logs and metrics. */
+/** An event of corruption checking, for logs and metrics. */
 public sealed interface DigestEvent {
 
     /**
-     * The members' states after one entry were compared. Repeated while they stay alike and
+     * The members' states after one entry were compared. Repeated while they stay equal and
      * unchanged.
      */
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
     /**
-     * This node's state is wrong, and the node no longer serves it.
+     * This node's state is corrupt and quarantined: the node no longer serves it.
      *
      * @param majority the members that can supply a correct state; empty if unknown
      */
@@ -24,7 +24,7 @@ public sealed interface DigestEvent {
     /** This node replaced its state with a correct one. */
     record Replaced() implements DigestEvent {}
 
-    /** This node doubted its state after a restart, and a scrub has found all rows sound. */
+    /** This node suspected its state after a restart, and a scrub has found all rows intact. */
     record Acquitted() implements DigestEvent {}
 
     /**
@@ -40,7 +40,7 @@ public sealed interface DigestEvent {
     enum Result {
         /** All rows are as they were written. */
         SOUND,
-        /** Some rows are damaged. */
+        /** Some rows are corrupt. */
         ROTTEN,
         /** The state was replaced before the scrub ended. */
         BROKEN_OFF

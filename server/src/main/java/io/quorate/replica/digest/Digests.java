@@ -27,19 +27,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Checks that this replica's state matches its log. Each member computes the digest of its state
+ * Detects data corruption and divergence: checks that this replica's state matches its log. Each member computes the digest of its state
  * after one particular entry, and reports it to the leader. The leader writes all reports into the
  * log as one entry, and the next reports describe the states after that entry. So all members see
  * the same reports and reach the same verdict, and a comparison costs one entry. A leader writes
- * one only while a member has news, so an idle group writes nothing.
+ * one only while a member needs a comparison, so an idle group writes nothing.
  *
- * <p>A member replaces its state only if it differs from a majority's, and only with an undamaged
- * state from that majority. Its log is still good, so the member continues to vote and to
- * acknowledge entries. But it does not serve its state, does not lead and sends no snapshots.
+ * <p>A member replaces its state only if it differs from a majority's, and only with an intact state from that majority. Its log is still good, so the member continues to vote and to
+ * acknowledge entries. But its state is quarantined: it does not serve it, does not lead and sends no snapshots.
  */
 public final class Digests implements Timed {
 
-    /** The replica, as digests need it. */
+    /** The replica, as the checker needs it. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
@@ -48,19 +47,19 @@ public final class Digests implements Timed {
         /** Proposes a command, and calls back when it is applied or has failed. */
         void propose(Bytes command, Runnable over);
 
-        /** Asks a member for a snapshot that ends after the last entry applied here. */
+        /** Requests from a member a snapshot that ends after the last entry applied here. */
         void askForState(NodeId member);
 
-        /** The index at which the state that the node started with had come as a snapshot, or 0. */
+        /** The index at which the state that the node started with was installed from a snapshot, or 0. */
         long firstOrigin();
 
         /** Whether a snapshot is arriving. */
         boolean isReceiving();
 
-        /** Stops showing the state. */
+        /** Quarantines the state: stops serving it. */
         void condemned();
 
-        /** Shows the same state again. */
+        /** Serves the same state again. */
         void acquitted();
 
         /** Reports an event. */
@@ -70,7 +69,7 @@ public final class Digests implements Timed {
     /** How long a member may take to begin sending its state before another one is asked. */
     private static final long ASK_NANOS = 1_000_000_000L;
 
-    /** The {@link ClusterVersion} from which every member tells its leader when it has news. */
+    /** The {@link ClusterVersion} from which every member requests a comparison from its leader when it needs one. */
     private static final int WISHES_VERSION = ClusterVersion.WITH_GROUPS;
 
     /** How many callers may wait for a comparison. */
@@ -93,7 +92,7 @@ public final class Digests implements Timed {
     /** What this process knows about the rows of its store. */
     private enum Rows {
         UNREAD,
-        /** Not read yet, and an earlier process has reported damage. */
+        /** Not read yet, and an earlier process has reported corruption. */
         DOUBTED,
         SOUND,
         ROTTEN
@@ -145,8 +144,8 @@ public final class Digests implements Timed {
         this.confirming = new Pace(limits.periodNanos());
         this.scrub = new Scrub(state, scrubbing, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.firstOrigin();
-        // No entry is applied to a state after the one that condemned it. A state that has come
-        // further is another one, from a member that had applied that entry and was not in doubt.
+        // No entry is applied to a state after the one that quarantined it. A state that has come
+        // further is another one, from a member that had applied that entry and was not suspected.
         if (state.isJustCompared()) takeToHeart();
     }
 
@@ -158,7 +157,7 @@ public final class Digests implements Timed {
         if (!isSound()) condemn();
     }
 
-    /** Whether the state may be shown, as far as this node knows. */
+    /** Whether the state may be served, as far as this node knows. */
     public boolean isSound() {
         return !isDamaged() && !isGivenUp();
     }
@@ -181,7 +180,7 @@ public final class Digests implements Timed {
     }
 
     /**
-     * Whether enough states would still be sound after a change of the voters, as far as this node
+     * Whether enough states would still be healthy after a change of the voters, as far as this node
      * knows.
      */
     public boolean allows(Target target) {
@@ -210,14 +209,14 @@ public final class Digests implements Timed {
         return scrub.bytes();
     }
 
-    /** Answers after a comparison that began after this call. */
+    /** Calls back after a comparison that began after this call. */
     public void ask(Consumer<DigestStatus> answer) {
         boolean comesToNothing = isGivenUp() || asking.size() >= ASKING_MAX;
         if (comesToNothing) answer.accept(status());
         else asking.add(new Asking(answer));
     }
 
-    /** Answers all callers, because the node is stopping. */
+    /** Completes all waiting calls, because the node is stopping. */
     public void stop() {
         asking.forEach(one -> one.answer.accept(status()));
         asking.clear();
@@ -303,9 +302,8 @@ public final class Digests implements Timed {
 
     /**
      * Applies the verdict to this node. Reports that arrived with a snapshot describe the state
-     * before it, so they do not count. If this node is unsound without a majority against it, it
-     * has reported the damage itself. After a restart it may have forgotten that, so it reports the
-     * damage again until it has read its rows.
+     * before it, so they do not count. If this node is corrupt without a majority against it, it
+     * has reported the corruption itself. After a restart it may have forgotten that, so it reports the corruption again until it has read its rows.
      */
     private void takeToHeart() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Unsound(var nodes, var alike))) return;
@@ -343,7 +341,7 @@ public final class Digests implements Timed {
         }
     }
 
-    /** Takes a member's report on its state, or its wish for a comparison. */
+    /** Takes a member's report on its state, or its request for a comparison. */
     public void receive(NodeId from, DigestMessage message) {
         if (message.isWish()) isWished = true;
         else collecting.take(message.index(), from, message.said());
@@ -358,7 +356,7 @@ public final class Digests implements Timed {
         scrub.resume();
     }
 
-    /** A piece of a scrub was read. */
+    /** A step of a scrub has finished. */
     public void read(long nowNanos, DigestScan scan, Scrubbing.Progress progress) {
         scrub.read(nowNanos, scan, progress);
     }

@@ -9,8 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members from which a state that is given up may be replaced: those of the majority that has
- * condemned it. The member applies no later verdict, so it never learns of another majority. If all
+ * The members from which a corrupt state may be repaired: those of the majority that has outvoted it. The member applies no later verdict, so it never learns of another majority. If all
  * of them are removed, it takes the leader's state, as a new member would.
  */
 final class Donors {
@@ -25,13 +24,13 @@ final class Donors {
         this.bearings = bearings;
     }
 
-    /** Whether this member's state will do. A transfer may outlast its sender's leadership. */
+    /** Whether this member's state is acceptable. A transfer may outlast its sender's leadership. */
     boolean admit(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);
         return majority.contains(member) || substitutes.contains(member);
     }
 
-    /** Whom to ask next. The members of the majority take turns. */
+    /** The member to request a snapshot from next. The members of the majority take turns. */
     NodeId next(SortedSet<NodeId> majority) {
         NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
         asked = Optional.of(next);

@@ -4,7 +4,7 @@ import io.quorate.core.Alarm;
 
 import java.util.function.BooleanSupplier;
 
-/** Lets something happen at most once a period. The first time it may happen at once. */
+/** Throttles an action: lets it happen at most once a period. The first time it may happen at once. */
 final class Pace {
 
     private final long periodNanos;
@@ -29,7 +29,7 @@ final class Pace {
     }
 
     /**
-     * Sets the alarm to when it may happen. Whether it is wanted is asked only after the period,
+     * Sets the alarm to when it may happen. Whether it is wanted is checked only after the period,
      * because that costs more in each turn than one needless turn.
      */
     void arm(Alarm alarm, BooleanSupplier isWanted) {

@@ -13,16 +13,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads all rows that the digest covers, at a bounded rate, and compares their digest with the one
- * that was kept. A row that rots on the disk changes only the first of the two. The scrub reads a
+ * Finds bit rot in the background: reads all rows that the digest covers, at a bounded rate, and compares their digest with the one
+ * that is stored. A row that is corrupted on the disk changes only the first of the two. The scrub reads a
  * view, so later writes do not matter.
  */
 final class Scrub implements Timed {
 
-    /** How much one piece of work reads, and the rest of its last row. Other work waits for it. */
+    /** How much one step reads, and the rest of its last row. Other work waits for it. */
     static final int PIECE_BYTES = 128 << 10;
 
-    /** How often a group looks whether it is its turn. */
+    /** How often a group checks whether it is its turn. */
     private static final long WAIT_NANOS = 1_000_000_000;
 
     private static final class Run {
@@ -106,7 +106,7 @@ final class Scrub implements Timed {
         port.scrub(now.scan, PIECE_BYTES);
     }
 
-    /** A piece was read. If the scrub was broken off, this piece was its last. */
+    /** A step has finished. If the scrub was aborted, this step was its last. */
     void read(long nowNanos, DigestScan scan, Scrubbing.Progress progress) {
         if (run.isEmpty() || run.get().scan != scan) {
             scan.close();
@@ -143,7 +143,7 @@ final class Scrub implements Timed {
         hasRun = false;
     }
 
-    /** Gives up the current scrub, and begins none until {@link #resume}. */
+    /** Aborts the current scrub, and begins none until {@link #resume}. */
     void pause() {
         isPaused = true;
         if (run.isPresent()) breakOff();

@@ -2,7 +2,7 @@ package io.quorate.replica.digest;
 
 import io.quorate.core.state.DigestScan;
 
-/** Reads the rows of a store off the loop. */
+/** Reads the rows of a store for a scrub, off the loop. */
 public interface Scrubbing {
 
     /** The progress of a scan. */
@@ -13,6 +13,6 @@ public interface Scrubbing {
         CLOSED
     }
 
-    /** Reads this many more bytes. The answer is an arrival that goes to {@link Digests}. */
+    /** Reads this many more bytes. The result is an input that goes to {@link Digests}. */
     void scrub(DigestScan scan, long bytes);
 }

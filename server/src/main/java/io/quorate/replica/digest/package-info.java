@@ -1,6 +1,6 @@
 /**
- * Checks that all replicas hold the same data. Members compare digests of their states through the
- * log, and each reads its own rows from time to time. This package is deterministic, works through
+ * Corruption detection: checks that all replicas hold the same data. Members compare digests of their states through the
+ * log, and each scrubs its own rows from time to time. This package is deterministic, works through
  * ports, and knows no engine and no database. Start reading at {@link
  * io.quorate.replica.digest.Digests}; {@link io.quorate.core.command.Digest} is the hash.
  */

@@ -1,6 +1,6 @@
 package io.quorate.replica.history;
 
-/** How much history to keep. The leader gradually compacts what exceeds this. */
+/** The retention policy: how much history to keep. The leader gradually compacts what exceeds this. */
 public sealed interface HistoryKeep {
 
     /** Keep everything until an operator or a client asks for a compaction. */

@@ -17,7 +17,7 @@ public record HistoryLimits(HistoryKeep keep, int pageRows, long pageNanos, int 
         return new HistoryLimits(new HistoryKeep.Forever(), 256, 5_000_000, 1 << 14);
     }
 
-    /** The same limits with another amount of history. */
+    /** The same limits with another retention. */
     public HistoryLimits keeping(HistoryKeep other) {
         return new HistoryLimits(other, pageRows, pageNanos, stretchRows);
     }

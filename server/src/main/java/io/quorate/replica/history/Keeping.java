@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides when a leader compacts history because of its age or length. The ages are known from the
+ * Automatic compaction: decides when a leader compacts history because of its age or length. The ages are known from the
  * state, so a new leader continues in the same way. The compaction is a command like any other.
  */
 public final class Keeping {
 
     /**
-     * How many marks there are in the time that is kept. History may get older than requested by
+     * How many marks there are within the retention time. History may get older than requested by
      * this part of the time.
      */
     private static final int MARKS = 32;

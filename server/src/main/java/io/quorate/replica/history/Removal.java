@@ -8,7 +8,7 @@ import io.quorate.core.state.ForgottenStretch;
 import io.quorate.core.state.KeyValueMachine;
 
 /**
- * Removes the rows of compacted history step by step. It reads a page off the loop, removes its
+ * Purges the rows of compacted history step by step. It reads a page off the loop, removes its
  * rows on the loop in a small batch, and then pauses so that other work gets the loop. After a
  * crash or a snapshot, the next walk begins at the first change that is left, and so finds
  * everything.

@@ -1,6 +1,5 @@
 /**
- * Removes old revisions of keys: when the leader gives them up, and how each replica removes their
- * rows. The state machine decides which revisions can still be read. This package must not know how
+ * Compaction of old revisions of keys: when the leader compacts them, and how each replica purges their rows. The state machine decides which revisions can still be read. This package must not know how
  * pages are read, nor on which thread.
  *
  * <p>Start reading at {@link io.quorate.replica.history.Removal}.

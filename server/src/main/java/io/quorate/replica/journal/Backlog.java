@@ -3,7 +3,7 @@ package io.quorate.replica.journal;
 import java.util.List;
 
 /**
- * A group's entries in the full segments. The journal deletes segments only from its oldest end, so
+ * A group's entries that keep full segments from being deleted. The journal deletes segments only from its oldest end, so
  * one old entry keeps everything that any group has written after it.
  *
  * @param marks one for each such segment, the newest first

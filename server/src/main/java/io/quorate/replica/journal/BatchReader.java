@@ -48,7 +48,7 @@ final class BatchReader {
     }
 
     /**
-     * Loads the batch at an offset. Returns false if there is no complete and undamaged batch of
+     * Loads the batch at an offset. Returns false if there is no complete and intact batch of
      * this journal.
      */
     boolean load(int offset) throws IOException {

@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * The mark after the last batch of a full segment. It says that the next segment is durable.
+ * The marker after the last batch of a full segment. It says that the next segment is durable.
  * Without it, a lost last segment would look like the end of the journal.
  */
 final class ClosedMark {
@@ -20,7 +20,7 @@ final class ClosedMark {
         return buffer.putInt(Layout.CLOSED_CRC, crc(buffer, 0));
     }
 
-    /** Whether the buffer has a complete mark of this journal at a position. */
+    /** Whether the buffer has a complete marker of this journal at a position. */
     static boolean stands(ByteBuffer buffer, int at, long identity) {
         return buffer.limit() - at >= Layout.CLOSED_BYTES
                 && buffer.getInt(at) == Layout.CLOSED_MAGIC

@@ -23,10 +23,9 @@ public interface Disk {
     List<Name> list() throws IOException;
 
     /**
-     * Creates a file of this size. All its bytes are zero and allocated, so writes within them need
-     * no more room.
+     * Creates a file of this size. All its bytes are zero and allocated, so writes within them need no more space.
      *
-     * @throws DiskFull if there is no room; a part of the file may be left
+     * @throws DiskFull if there is no space; a part of the file may be left
      * @throws IOException also if the name is taken
      */
     DiskFile create(String name, long bytes) throws IOException;

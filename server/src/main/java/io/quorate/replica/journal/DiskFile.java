@@ -20,7 +20,7 @@ public interface DiskFile extends AutoCloseable {
     int read(long offset, ByteBuffer into) throws IOException;
 
     /**
-     * Makes everything written durable. After a failure, the content is unknown, and another call
+     * Makes everything written durable (fsync). After a failure, the content is unknown, and another call
      * might report success for lost data. So the file must not be used any more.
      */
     void force() throws IOException;

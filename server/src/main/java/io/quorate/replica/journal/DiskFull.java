@@ -2,7 +2,7 @@ package io.quorate.replica.journal;
 
 import java.io.IOException;
 
-/** The disk has no room for the requested operation. */
+/** The disk has no free space for the requested operation. */
 public final class DiskFull extends IOException {
 
     private static final long serialVersionUID = 1L;

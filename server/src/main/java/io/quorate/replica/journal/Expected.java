@@ -2,7 +2,7 @@ package io.quorate.replica.journal;
 
 /**
  * What the node knows about its journal before it opens it. A journal holds votes and acknowledged
- * entries. So the node must notice if its journal is missing or was exchanged, and must not begin a
+ * entries. So the node must notice if its journal is missing or was replaced, and must not begin a
  * new one.
  */
 public sealed interface Expected {

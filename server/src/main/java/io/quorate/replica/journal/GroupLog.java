@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The current content of one group's records: its promise, its compaction point, and the position
+ * The in-memory index of one group's records: its promise, its compaction point, and the position
  * of each entry. To stay small, the index knows runs of entries and not single ones: one extent for
  * {@value #EXTENT_BYTES} bytes of a log that grows in order.
  */
@@ -122,7 +122,7 @@ final class GroupLog {
         growing = null;
     }
 
-    /** The log continues from where it stood when it broke off. */
+    /** The log continues from where it was before a hole. */
     void resumed(Hole lost) {
         hole = Optional.of(lost);
     }
@@ -198,7 +198,7 @@ final class GroupLog {
         }
     }
 
-    /** Checks that no record cuts entries that were released as applied. */
+    /** Checks that no record truncates entries that were released as applied. */
     void requireMayCut(GroupId group, List<Durable> records) {
         for (Durable record : records) {
             switch (record) {

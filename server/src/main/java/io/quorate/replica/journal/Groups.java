@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The index of all groups, made from the batches on disk. New batches and replayed ones are handled
+ * The journal's in-memory index of all groups, built from the batches on disk. New batches and replayed ones are handled
  * in the same way, so a restart finds the same state.
  *
- * <p>Where batches were lost, the logs break off. Batches after the hole may depend on lost ones,
+ * <p>Where batches were lost, the logs have a hole. Batches after the hole may depend on lost ones,
  * so the logs stay as they were before it, as after a crash at that point. Of the later batches
  * only the promises count, until a record says that the logs continued from that point.
  */
@@ -31,7 +31,7 @@ final class Groups {
     private long oldestSegment;
     private long highestRound;
 
-    /** The last batch before the hole at which the logs broke off. */
+    /** The last batch before the hole at which the logs stop. */
     private Optional<Long> brokenBehind = Optional.empty();
 
     /**
@@ -51,7 +51,7 @@ final class Groups {
     }
 
     /**
-     * The sequence of the batch after which the logs broke off, if they have not continued since.
+     * The sequence of the batch after which the logs have a hole, if they have not continued since.
      */
     Optional<Long> brokenBehind() {
         return brokenBehind;
@@ -99,15 +99,15 @@ final class Groups {
                 && logs.values().stream().noneMatch(GroupLog::isRecorded);
     }
 
-    /** A group's state fits this journal. Returns whether those of all groups do by now. */
+    /** Records that a group's state matches this journal. Returns whether those of all groups do by now. */
     boolean fits(GroupId group) {
         fitting.add(group);
         return fitting.containsAll(logs.keySet());
     }
 
     /**
-     * The records that must outlive the earlier segments. They are written at the start of a
-     * segment, and before any deletion. If the logs broke off, they say that the logs continue.
+     * Encodes a checkpoint: the records that must outlive the earlier segments. They are written at the start of a
+     * segment, and before any deletion. After a hole, they say that the logs continue.
      */
     BatchEncoder lastWords(BatchEncoder words, long oldestNeeded) {
         words.begin();

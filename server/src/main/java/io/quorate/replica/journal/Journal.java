@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The log on disk of all of a node's groups. Owned by one thread, except for {@link #spares}.
+ * The write-ahead log (WAL) that all groups of a node share. Owned by one thread, except for {@link #spares}.
  *
- * <p>A failed write or force is final. The content of the disk is then unknown, so every later call
+ * <p>A failed write or fsync is final. The content of the disk is then unknown, so every later call
  * fails too, and the process must end. {@link DiskFull} is no such failure. Only the preparation of
  * a segment reports it, nothing is lost, and the caller may try the same write again.
  */
@@ -65,9 +65,9 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Opens the journal of a directory, or begins one if that is allowed, and checks everything in
-     * it. Lost batches before undamaged ones are no reason to refuse it.
+     * it. Lost batches before intact ones are no reason to refuse it.
      *
-     * @throws JournalDamaged if a power cut cannot explain the damage; nothing was changed
+     * @throws JournalDamaged if a power cut cannot explain the corruption; nothing was changed
      * @throws JournalNewer if a later release wrote it; nothing was changed
      * @throws IOException if the disk fails
      */
@@ -97,7 +97,7 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Says which groups the node holds, before the first is {@link #recovered}. A hole then counts
-     * for all of them, even if it has taken all records of one. Ended groups are forgotten.
+     * for all of them, even if it has taken all records of one. Ended groups are removed.
      *
      * @throws JournalDamaged if the journal has a group that is newer than the roster
      */
@@ -118,7 +118,7 @@ public final class Journal implements AutoCloseable {
     /**
      * The data with which an engine restarts. After the last group, this writes to a new journal,
      * so that an empty one beside a state machine with entries can be recognized as lost. If
-     * batches were lost, the journal continues in a new segment from where the logs stood before
+     * batches were lost, the journal continues in a new segment from where the logs were before
      * them.
      *
      * @param base the last entry that the group's state machine has durably applied
@@ -154,7 +154,7 @@ public final class Journal implements AutoCloseable {
      * Writes records, as one batch if they fit. {@link #force} makes them durable. If they do not
      * fit, they are split between records, and each part is durable before the next is written.
      *
-     * @throws DiskFull if there is no room for another segment; the same may be staged again later
+     * @throws DiskFull if there is no space for another segment; the same may be staged again later
      */
     public void stage(List<Append> appends) throws IOException {
         refuseAfterFailure();
@@ -188,8 +188,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Checks that an engine never cuts entries that its state machine has applied. Call it in the
-     * order in which records and releases arrive, because records that wait for room are staged
+     * Checks that an engine never truncates entries that its state machine has applied. Call it in the
+     * order in which records and releases arrive, because records that wait for space are staged
      * after later releases.
      */
     public void requireMayCut(GroupId group, List<Durable> records) {
@@ -331,7 +331,7 @@ public final class Journal implements AutoCloseable {
      * @param to the last index to read
      * @param bytesMax by {@link Entry#bytes}; a single entry may be larger
      * @return none if the first entry is not held
-     * @throws JournalDamaged if entries that were correct before are damaged now
+     * @throws JournalDamaged if entries that were correct before are corrupt now
      */
     public List<Entry> read(GroupId group, long from, long to, int bytesMax)
             throws IOException, JournalDamaged {
@@ -390,7 +390,7 @@ public final class Journal implements AutoCloseable {
         if (hasFailed) throw new IOException("the journal failed before and is not to be used");
     }
 
-    /** Closes the files. Staged records that were not forced may be lost. */
+    /** Closes the files. Staged records that were not synced may be lost. */
     @Override
     public void close() throws IOException {
         hasFailed = true;

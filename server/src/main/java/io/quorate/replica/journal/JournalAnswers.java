@@ -14,12 +14,12 @@ public interface JournalAnswers {
     /** Everything of a group up to a ticket is durable. Tickets in between are not named. */
     void persisted(GroupId group, long ticket);
 
-    /** The answer to a fetch; empty if the first entry wanted is not held. */
+    /** The response to a fetch; empty if the first entry wanted is not held. */
     void fetched(GroupId group, long ticket, List<Entry> entries);
 
-    /** A group has entries in full segments. Told at a start, and again with each new segment. */
+    /** A group has entries in full segments. Called at startup, and again with each new segment. */
     void backlog(GroupId group, Backlog backlog);
 
-    /** Reports a change in whether the next segment could be prepared. At first there is room. */
+    /** Reports a change in whether the next segment could be prepared. At first there is space. */
     void room(boolean hasRoom);
 }

@@ -6,7 +6,7 @@ import io.quorate.core.engine.LogId;
 import java.util.List;
 
 /**
- * The journal differs from what was written, and no power cut explains the difference. Opening it
+ * The journal is corrupt: it differs from what was written, and no power cut explains the difference. Opening it
  * changed nothing on the disk. The node must not vote or acknowledge entries with what is left.
  */
 public final class JournalDamaged extends Exception {

@@ -5,8 +5,8 @@ package io.quorate.replica.journal;
  *
  * @param segmentBytes the size of a segment file, which is allocated before use. Existing segments
  *     may have other sizes
- * @param batchBytesMax the largest batch, which is one append and one force. It bounds the buffer
- *     and the time of a force. No record may be larger
+ * @param batchBytesMax the largest batch, which is one append and one fsync. It bounds the buffer
+ *     and the time of an fsync. No record may be larger
  */
 public record JournalLimits(int segmentBytes, int batchBytesMax) {
 
@@ -29,7 +29,7 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
     }
 
     /**
-     * The room at the end of each segment for the journal's own records, in bytes. With it, old
+     * The space at the end of each segment for the journal's own records, in bytes. With it, old
      * segments can be released even if the disk is too full for a new one: some twenty times with
      * the most groups and the longest names.
      */

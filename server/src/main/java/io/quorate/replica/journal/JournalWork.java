@@ -16,9 +16,9 @@ import java.util.TreeMap;
  * The queue of requests to a journal, and the steps that serve them. Its owner decides when to run
  * each step: a thread on a real node, an actor in the simulator.
  *
- * <p>A turn takes all posted requests in order and looks for a prepared segment. Then it stages all
- * waiting records as one batch and forces it to disk (group commit), unless there is no room yet.
- * Last, it answers one fetch.
+ * <p>A turn takes all posted requests in order and checks for a prepared segment. Then it stages all
+ * waiting records as one batch and fsyncs it (group commit), unless there is no space yet.
+ * Last, it serves one fetch.
  */
 public final class JournalWork {
 
@@ -42,9 +42,9 @@ public final class JournalWork {
     }
 
     /**
-     * A staged batch, which is durable after the next force.
+     * A staged batch, which is durable after the next fsync.
      *
-     * @param persists how many requests it answers
+     * @param persists how many requests it acknowledges
      * @param bytes the size of its records
      */
     public record Staged(int persists, long bytes) {}
@@ -70,7 +70,7 @@ public final class JournalWork {
 
     /**
      * Takes a request. A release takes effect at once, so it may overtake records that wait for
-     * room. Their cuts are checked here, in the order of the requests.
+     * space. Their truncations are checked here, in the order of the requests.
      */
     public void take(Post post) throws IOException {
         switch (post) {
@@ -87,7 +87,7 @@ public final class JournalWork {
         }
     }
 
-    /** Takes a prepared segment, asks for the next one, and reports whether there is room. */
+    /** Takes a prepared segment, requests the next one, and reports whether there is space. */
     public void lookAhead() {
         ahead.take().ifPresent(this::offer);
         if (!journal.hasSpare() && !isSpareWanted) {
@@ -105,10 +105,10 @@ public final class JournalWork {
     }
 
     /**
-     * Stages the waiting records, as far as they fit into one batch. If there is no room, they are
+     * Stages the waiting records, as far as they fit into one batch. If there is no space, they are
      * staged again later.
      *
-     * @return what has to be forced; empty if nothing waits or there is no room
+     * @return what has to be synced; empty if nothing waits or there is no space
      */
     public Optional<Staged> stage() throws IOException {
         remind();
@@ -123,7 +123,7 @@ public final class JournalWork {
         return Optional.of(new Staged(batch.size(), bytes));
     }
 
-    /** Once for each segment, asks the groups for the older ones. */
+    /** Once for each new segment, notifies the groups of their entries in older ones, so that they release them. */
     private void remind() throws IOException {
         if (remindedInSegment == journal.currentSegment()) return;
         remindedInSegment = journal.currentSegment();
@@ -146,7 +146,7 @@ public final class JournalWork {
         return bytes;
     }
 
-    /** Makes the staged batch durable, and answers its requests. */
+    /** Makes the staged batch durable, and acknowledges its requests. */
     public void force() throws IOException {
         journal.force();
         for (Map.Entry<GroupId, Long> last : tickets.entrySet()) {
@@ -159,7 +159,7 @@ public final class JournalWork {
         return !fetches.isEmpty();
     }
 
-    /** Answers the oldest fetch. */
+    /** Serves the oldest fetch. */
     public void fetch() throws IOException, JournalDamaged {
         Post.Fetch next = fetches.remove();
         Effect.FetchEntries fetch = next.fetch();

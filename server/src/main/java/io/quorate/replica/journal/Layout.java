@@ -13,7 +13,7 @@ import java.util.Optional;
  * tables.
  *
  * <p>A segment is a header, then batches that begin at multiples of eight bytes, then zeros. A
- * batch is everything that one force made durable: a header, records, zeros up to a multiple of
+ * batch is everything that one fsync made durable: a header, records, zeros up to a multiple of
  * eight bytes, and a trailer. The checksum covers the whole batch, because a power cut leaves a
  * batch whole or not, and a batch is read back as a whole.
  */
@@ -22,7 +22,7 @@ final class Layout {
     /** The format that this release writes, and the highest that it reads. */
     static final int VERSION = 2;
 
-    /** "QUORATEJ" as it stands in the file. */
+    /** "QUORATEJ" as it appears in the file. */
     static final long SEGMENT_MAGIC = 0x4A455441524F5551L;
 
     /** Bytes of a segment's header: magic, version, checksum, identity, number, bytes, zeros. */
@@ -34,7 +34,7 @@ final class Layout {
     static final int SEGMENT_NUMBER = 24;
     static final int SEGMENT_BYTES = 32;
 
-    /** "QJB1" as it stands in the file. */
+    /** "QJB1" as it appears in the file. */
     static final int BATCH_MAGIC = 0x31424A51;
 
     /** Bytes of a batch's header. */
@@ -61,10 +61,10 @@ final class Layout {
      */
     static final int BATCH_ROUND = 32;
 
-    /** "QJEN" as it stands in the file: this segment is full, and the next one is durable. */
+    /** "QJEN" as it appears in the file: this segment is full, and the next one is durable. */
     static final int CLOSED_MAGIC = 0x4E454A51;
 
-    /** Bytes of the mark behind the last batch of a full segment. */
+    /** Bytes of the marker after the last batch of a full segment. */
     static final int CLOSED_BYTES = 24;
 
     static final int CLOSED_CRC = 4;
@@ -110,7 +110,7 @@ final class Layout {
 
     /**
      * Body: the sequence of a batch (8) and a round (8). Everything between that batch and this
-     * record is lost or unreliable. The logs continue from where they stood after the batch, and no
+     * record is lost or unreliable. The logs continue from where they were after the batch, and no
      * promise in between was for a higher round. Its group is 0. It is in a segment's first batch,
      * so that it cannot be separated from what it revokes.
      */

@@ -11,14 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides what a restart accepts. First it reads and checks everything, and changes nothing. Then
+ * Crash recovery of the journal: decides what a restart accepts, and tells a torn write from corruption. First it reads and checks everything, and changes nothing. Then
  * it cleans up. Each step of the clean-up can be interrupted and repeated.
  *
  * <p>A power cut explains three things: a bad last batch in the last segment, because at most one
  * batch is on its way to the disk; files that were being prepared; and old segments that were being
- * deleted. Everything else is damage. Lost batches before an undamaged one are a hole. The logs
- * break off there, and the undamaged batch says up to which round the node may have made promises.
- * All other damage is refused.
+ * deleted. Everything else is corruption. Lost batches before an intact one are a hole. The logs stop there, and the intact batch says up to which round the node may have made promises.
+ * All other corruption is refused.
  */
 final class Recovery {
 
@@ -67,7 +66,7 @@ final class Recovery {
     /**
      * Reads, checks and cleans up.
      *
-     * @throws JournalDamaged if a power cut cannot explain the damage; nothing was changed
+     * @throws JournalDamaged if a power cut cannot explain the corruption; nothing was changed
      * @throws JournalNewer if a later release wrote it; nothing was changed
      */
     static Found run(Disk disk, Expected expected)
@@ -93,7 +92,7 @@ final class Recovery {
 
     /**
      * Reads the needed segments. The first of them begins with the records that must outlive the
-     * earlier ones. Remains of earlier segments are ignored, because they may be damaged or
+     * earlier ones. Remains of earlier segments are ignored, because they may be corrupt or
      * incomplete.
      */
     private void readWhatIsNeeded() throws IOException, JournalDamaged {
@@ -184,8 +183,8 @@ final class Recovery {
     }
 
     /**
-     * The position of the next undamaged batch from an offset on that may follow the earlier ones,
-     * or the end of the segment. In an undamaged segment it is at the offset, or there is none.
+     * The position of the next intact batch from an offset on that may follow the earlier ones,
+     * or the end of the segment. In an intact segment it is at the offset, or there is none.
      * Undamaged batches in the wrong place are skipped.
      */
     private int nextBatch(Segment segment, int from) throws IOException {
@@ -232,8 +231,8 @@ final class Recovery {
     }
 
     /**
-     * Accepts only a torn tail. That is a single batch, the next one. After the last undamaged
-     * batch there must be no header or trailer of another batch of this journal, and no mark that
+     * Accepts only a torn tail. That is a single batch, the next one. After the last intact
+     * batch there must be no header or trailer of another batch of this journal, and no marker that
      * the journal continued.
      */
     private void refuseWhatIsNoTornTail(Segment last) throws IOException, JournalDamaged {
@@ -327,7 +326,7 @@ final class Recovery {
     }
 
     /**
-     * Writes the last batch again, because a process that ended before its force may have left the
+     * Writes the last batch again, because a process that ended before its fsync may have left the
      * batch only in the page cache. Writes zeros after it, so that no torn byte is ever read.
      */
     private void cutTornTail(Segment last) throws IOException {

@@ -1,6 +1,6 @@
 package io.quorate.replica.journal;
 
-/** A file that can become the next segment: all zero, allocated and durable. */
+/** A preallocated file that can become the next segment: all zero, allocated and durable. */
 public final class Spare {
 
     final String name;

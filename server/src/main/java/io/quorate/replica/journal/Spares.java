@@ -2,7 +2,7 @@ package io.quorate.replica.journal;
 
 import java.io.IOException;
 
-/** Prepares segments. Immutable, so another thread than the journal's may use it. */
+/** Creates preallocated segment files. Immutable, so another thread than the journal's may use it. */
 public final class Spares {
 
     private final Disk disk;
@@ -19,7 +19,7 @@ public final class Spares {
      * Creates a durable file of zeros. If that fails, it deletes the file, and the caller may try
      * again.
      *
-     * @throws DiskFull if there is no room for it
+     * @throws DiskFull if there is no space for it
      */
     public Spare prepare() throws IOException {
         try {

@@ -1,7 +1,6 @@
 /**
- * The journal: the logs of all groups of a node on its disk. All that waits is written with one
- * append and one force. The journal consists of segments with batches of records, and an index in
- * memory. Its recovery tells a torn end from damage.
+ * The journal, a write-ahead log (WAL): the logs of all groups of a node on its disk. All that waits is written with one append and one fsync. The journal consists of segments with batches of records, and an index in
+ * memory. Its recovery tells a torn write from corruption.
  *
  * <p>This package is synchronous, single-threaded and deterministic. It reaches files through the
  * port {@link io.quorate.replica.journal.Disk}, and knows no thread, no clock and no engine. {@code

@@ -33,7 +33,7 @@ public final class CatchUpCheck implements ReadAnswer {
         this.mailbox = mailbox;
     }
 
-    /** The progress in the group. Begins a read if one could succeed, so ask again later. */
+    /** The progress in the group. Begins a read if one could succeed, so call again later. */
     public Progress progress() {
         if (hasServed) return Progress.CAUGHT_UP;
         if (bearings.leader().isEmpty() || replica.isDivided()) return Progress.UNAVAILABLE;

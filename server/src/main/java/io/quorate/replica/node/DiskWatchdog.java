@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Notices that the disk hangs: records wait for the journal, which has room and yet makes nothing
- * durable. It does not matter which call hangs, a write, a sync or the preparing of a segment. A
+ * Detects a disk stall: records wait for the journal, which has free space and yet makes nothing
+ * durable. It does not matter which call hangs, a write, an fsync or the preallocation of a segment. A
  * disk that nobody writes to is never found to hang.
  *
  * <p>It counts checks and not time, so a process that was paused does not blame its disk.
@@ -16,7 +16,7 @@ final class DiskWatchdog {
 
     private static final long CHECK_NANOS = 250_000_000;
 
-    /** A second in all: thousands of ordinary syncs, and half of what a quorum write may take. */
+    /** A second in all: thousands of ordinary fsyncs, and half of what a quorum write may take. */
     private static final int MISSED_CHECKS_MAX = 4;
 
     /** The last ticket of each group that waits. */
@@ -32,19 +32,19 @@ final class DiskWatchdog {
         waiting.put(group, ticket);
     }
 
-    /** The journal has answered. A disk that is as slow with each sync stays stalled. */
+    /** The journal has made a group's records durable. A disk that is as slow with each fsync stays stalled. */
     void persisted(GroupId group, long ticket) {
         waiting.remove(group, ticket);
         if (missedChecks < MISSED_CHECKS_MAX) isStalled = false;
         restart();
     }
 
-    /** A group has ended, so its records may never be answered. */
+    /** A group has ended, so its records may never be acknowledged. */
     void remove(GroupId group) {
         waiting.remove(group);
     }
 
-    /** Records may wait without limit while there is no room: that is a full disk. */
+    /** Records may wait without limit while there is no space: that is a full disk. */
     void full() {
         isStalled = false;
         restart();

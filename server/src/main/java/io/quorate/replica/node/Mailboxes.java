@@ -3,15 +3,15 @@ package io.quorate.replica.node;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.Arrival;
 
-/** How adapters reach the residents of a node. */
+/** How adapters reach the replicas of a node. */
 public interface Mailboxes {
 
     /**
-     * Queues an arrival for one group. If the node does not hold it, a request is refused, and
+     * Queues an input for one group. If the node does not hold it, a request is refused, and
      * anything else is dropped.
      */
     void post(GroupId group, Arrival arrival);
 
-    /** Queues an arrival for every group. */
+    /** Queues an input for every group. */
     void postAll(Arrival arrival);
 }

@@ -11,8 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Gives the journal what the groups of one pass ask of it, all at once. A fast disk would otherwise
- * be forced after each turn. The last turn does not wait, so a lone group applies entries while the
+ * Group commit across groups: gives the journal the requests of all groups of one pass as one batch. A fast disk would otherwise get an fsync after each turn. The last turn does not wait, so a lone group applies entries while the
  * disk works. Owned by the loop.
  */
 public final class PassPosts implements Durability {
@@ -49,7 +48,7 @@ public final class PassPosts implements Durability {
         if (!hasTurnsLeft.getAsBoolean()) handOver();
     }
 
-    /** The pass has ended. */
+    /** Submits the batch, because the pass has ended. */
     public void handOver() {
         if (held.isEmpty()) return;
         journal.accept(held);

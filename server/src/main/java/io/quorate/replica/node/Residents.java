@@ -23,8 +23,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The residents of a node, each with its mailbox. A resident gets a turn when it has mail or its
- * time has come, in the order in which that happened. So idle groups cost nothing, and a busy one
+ * Schedules the turns of a node's replicas, each with its mailbox, and limits their requests on overload. A replica gets a turn when it has input or its timer is due, in the order in which that happened. So idle groups cost nothing, and a busy one
  * cannot keep the others waiting.
  */
 public final class Residents implements Mailboxes {
@@ -76,7 +75,7 @@ public final class Residents implements Mailboxes {
     }
 
     /**
-     * The journal as the residents should use it. If it leaves their records waiting, they all get
+     * The journal as the replicas should use it. If it leaves their records waiting, they all get
      * {@link Arrival.DiskStall}.
      */
     public Durability watched(Durability journal) {
@@ -99,12 +98,12 @@ public final class Residents implements Mailboxes {
         };
     }
 
-    /** Whether the journal has room for new entries. */
+    /** Whether the journal has space for new entries. */
     public boolean hasRoom() {
         return hasRoom;
     }
 
-    /** The members that the failure detector takes for dead. */
+    /** The members that the failure detector considers dead. */
     public SortedSet<NodeId> dead() {
         return liveness.map(Arrival.Liveness::dead).orElse(Collections.emptySortedSet());
     }
@@ -114,7 +113,7 @@ public final class Residents implements Mailboxes {
         return isDiskStalled;
     }
 
-    /** Takes a resident, and tells it what the others know of the peers and the disk. */
+    /** Registers a replica, and tells it what the others know of the peers and the disk. */
     public void moveIn(GroupId group, Resident resident) {
         var seat = new Seat(resident);
         InvariantViolation.require(seats.put(group, seat) == null, "%s moves in twice", group);
@@ -125,7 +124,7 @@ public final class Residents implements Mailboxes {
         queue(seat);
     }
 
-    /** Gives a resident its last turn, in which it answers all callers. Not during a pass. */
+    /** Unregisters a replica after a last turn, in which it responds to all callers. Not during a pass. */
     public void moveOut(GroupId group) {
         Seat seat = seats.remove(group);
         line.remove(seat);
@@ -173,9 +172,9 @@ public final class Residents implements Mailboxes {
     }
 
     /**
-     * Gives at most one turn to each resident that needs one.
+     * Gives at most one turn to each replica that needs one.
      *
-     * @return how many arrivals the turns found
+     * @return how many inputs the turns found
      */
     public int pass() {
         long begun = clock.getAsLong();
@@ -207,7 +206,7 @@ public final class Residents implements Mailboxes {
         postAll(new Arrival.DiskStall(isDiskStalled));
     }
 
-    /** Whether a pass is under way, and other residents wait for their turn in it. */
+    /** Whether a pass is under way, and other replicas wait for their turn in it. */
     public boolean hasTurnsLeft() {
         return turnsLeft > 0;
     }
@@ -237,7 +236,7 @@ public final class Residents implements Mailboxes {
     }
 
     /**
-     * A node that refuses everybody must not campaign. It needs ticks only to answer and to step
+     * A node that refuses everybody must not campaign. It needs ticks only to respond and to step
      * down.
      */
     private long wakeNanos(Seat seat) {
@@ -251,8 +250,8 @@ public final class Residents implements Mailboxes {
     }
 
     /**
-     * Begins an orderly stop, which may go on once there are no {@link #requests}. Each resident
-     * counts as having one until its next turn, because it may owe other members answers.
+     * Begins an orderly stop, which may go on once there are no {@link #requests}. Each replica
+     * counts as having one until its next turn, because it may owe other members responses.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));

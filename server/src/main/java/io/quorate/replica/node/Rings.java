@@ -22,8 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Stands between a node's rings and group 1. It tells each resident its ring and the voters, and
- * carries the changes that residents ask for to the leader. They ask until a change has come.
+ * Reconciles a node's rings with group 1. It notifies each ring's replica of its ring and the voters, and forwards the changes that replicas request to the leader. They repeat a request until the change has happened.
  */
 public final class Rings {
 
@@ -55,13 +54,13 @@ public final class Rings {
         this.zones = zones;
     }
 
-    /** Cares for a ring whose resident has just moved in. */
+    /** Begins to manage a ring whose replica has just been registered. */
     public void careFor(GroupId ring, Outbox outbox) {
         held.put(ring, new Told(outbox));
         look();
     }
 
-    /** A ring has moved out. */
+    /** Stops managing a ring that was unregistered. */
     public void forget(GroupId ring) {
         held.remove(ring);
     }
@@ -83,7 +82,7 @@ public final class Rings {
         }
         if (told.edition != ring.edition()) {
             told.edition = ring.edition();
-            // A removed member keeps its links until it has handed its rows over.
+            // A removed member keeps its links until it has transferred its rows.
             told.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
             residents.post(group, new Arrival.AroundRing(new Surroundings.RingIs(ring)));
         }
@@ -93,7 +92,7 @@ public final class Rings {
         }
     }
 
-    /** A resident of this node asks for a change. */
+    /** A replica on this node requests a change. */
     public void ask(GroupId ring, RingChange change) {
         Bearings bearings = first.get().engine.bearings();
         if (bearings.leads()) grant(ring, change);
@@ -115,9 +114,9 @@ public final class Rings {
     }
 
     /**
-     * Mailboxes for the messages of peers, which keep petitions and pass all else on.
+     * Mailboxes for the messages of peers, which intercept requests to change a ring and pass on everything else.
      *
-     * @param outbox for the answers of rings that have not moved in yet, or have moved out
+     * @param outbox for the responses of rings that are not registered yet, or not any more
      */
     public Mailboxes before(Mailboxes others, Outbox outbox) {
         return new Mailboxes() {

@@ -13,7 +13,7 @@ public record Shares(LatestCache cache, LogMemory log, WatchShares watches, Rate
         return new Shares(cache, log.another(), watches.another(), rates.another());
     }
 
-    /** The group has had its last turn, which has ended its watches. */
+    /** Releases the shares. The group has had its last turn, which has ended its watches. */
     public void giveBack() {
         log.giveBack();
         rates.scans().hold(0);

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Spreads the leaders when a group or a voter has appeared. Once they are even it rests, so an
+ * Balances the leaders over the nodes when a group or a voter has appeared. Once they are even it stops, so an
  * operator's choice of a leader stays. It never moves the leader of group 1.
  */
 final class Spreading {
@@ -20,7 +20,7 @@ final class Spreading {
     private SortedSet<NodeId> votersBefore = new TreeSet<>();
     private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
-    /** Limited, because an unfit member of an older release hands each group back. */
+    /** Limited, because an unhealthy member of an older release transfers each leadership back. */
     private int movesLeft;
 
     Spreading(NodeId self) {
@@ -28,7 +28,7 @@ final class Spreading {
     }
 
     /**
-     * @param voters those that are up and fit
+     * @param voters those that are up and healthy
      */
     void look(Collection<Ward> wards, SortedSet<NodeId> voters) {
         var groups = new TreeSet<GroupId>();

@@ -20,30 +20,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps a node's groups in step with group 1. It has the node hold what the directory names, has
- * the groups that the node leads follow the cluster's members, and spreads their leaders. It keeps
- * no plan: each look compares what is with what should be, so any node continues another's work.
+ * Reconciles a node's groups with group 1. It makes the node host what the directory names, makes the groups that the node leads follow the cluster's members, and balances their leaders. It keeps no plan: each run compares the actual state with the desired one, so any node continues another's work.
  */
 public final class Steward {
 
-    /** The least time between two looks at the groups. */
+    /** The least time between two reconciliations. */
     private static final long LOOK_NANOS = 100_000_000;
 
     /** How long group 1 may have no leader: far longer than an election takes. */
     private static final long STRANDED_NANOS = 5_000_000_000L;
 
-    /** The node. It opens and closes residents. */
+    /** The node. It opens and closes replicas. */
     public interface Host {
 
         /**
-         * Stores a directory durably, and then holds its homes and no others. This may take a
+         * Stores a directory durably, and then hosts its groups and rings and no others. This may take a
          * while.
          *
          * @param epoch that of group 1, with which new groups begin
          */
         void follow(Directory directory, long epoch);
 
-        /** The zones that this node and its peers have told; empty for one that has none. */
+        /** The zones that this node and its peers have announced; empty for one that has none. */
         Map<NodeId, String> toldZones();
     }
 
@@ -52,7 +50,7 @@ public final class Steward {
     private final Spreading spreading;
     private final Rings rings;
 
-    /** The newest first, because it has the fewest clients that a hand-over would disturb. */
+    /** The newest first, because it has the fewest clients that a leadership transfer would disturb. */
     private final SortedMap<GroupId, Ward> wards = new TreeMap<>(Comparator.reverseOrder());
 
     private Directory directory;
@@ -70,17 +68,17 @@ public final class Steward {
         this.spreading = new Spreading(self);
     }
 
-    /** Cares for a consensus group from now on. Group 1 comes before the first look. */
+    /** Manages a consensus group from now on. Group 1 comes before the first reconciliation. */
     public void careFor(GroupId group, Engine engine, KeyValueMachine state) {
         wards.put(group, new Ward(group, engine, state, residents));
     }
 
-    /** Cares for the rings. */
+    /** The reconciler of the rings. */
     public Rings rings() {
         return rings;
     }
 
-    /** A group has moved out. */
+    /** Stops managing a group that was unregistered. */
     public void forget(GroupId group) {
         wards.remove(group);
     }
@@ -104,7 +102,7 @@ public final class Steward {
         return wards.get(GroupId.FIRST);
     }
 
-    /** Does what is due. The loop calls this after each pass, and some times a second. */
+    /** Does what is due. The loop calls this after each pass, and several times a second. */
     public void look(long nowNanos) {
         Directory newest = directory();
         if (newest.edition() != directory.edition()) {
@@ -158,8 +156,8 @@ public final class Steward {
     }
 
     /**
-     * A removed node may never hear of its removal, and then its groups would never follow. So a
-     * node gives them up when it has lost touch with group 1.
+     * A removed node may never learn of its removal, and then its groups would never follow. So a
+     * node transfers their leadership when it has lost contact with group 1.
      */
     private void leaveIfStranded(long nowNanos) {
         Bearings cluster = first().engine.bearings();

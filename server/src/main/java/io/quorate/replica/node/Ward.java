@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One consensus group in the care of the {@link Steward}, which asks for nothing new while a
+ * One consensus group that the {@link Steward} manages. It requests nothing new while a
  * request is open.
  */
 final class Ward implements ChangeAnswer, WriteAnswer {
@@ -46,7 +46,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
         this.residents = residents;
     }
 
-    /** Whether this node leads the group, and has no request under way. */
+    /** Whether this node leads the group, and has no request in flight. */
     boolean isAtHand() {
         return !isAsked() && engine.bearings().leads();
     }
@@ -71,14 +71,14 @@ final class Ward implements ChangeAnswer, WriteAnswer {
         }
     }
 
-    /** Whether a member is not known to be unfit to lead. */
+    /** Whether a member is not known to be too unhealthy to lead. */
     boolean mayLead(NodeId member) {
         return residents.mayLead(group, member);
     }
 
     /**
-     * Whether a voter is fit, and has all that was committed at the last look, so a hand-over would
-     * be short. A divided group goes to nobody: to name its leader is to choose the state that
+     * Whether a voter is healthy, and has all that was committed at the last reconciliation, so a leadership transfer would
+     * be short. A diverged group is never transferred: to name its leader is to choose the state that
      * stays, which only the operator may do.
      */
     boolean mayGoTo(NodeId voter) {
@@ -99,7 +99,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
                                                 && mayGoTo(voter)
                                                 && connected.contains(voter))
                         .toList();
-        // In turn, because the heir may have been removed too without knowing it.
+        // In turn, because the transferee may have been removed too without knowing it.
         return fit.isEmpty()
                 ? Optional.empty()
                 : Optional.of(fit.get(Math.floorMod(heirs++, fit.size())));
@@ -133,7 +133,7 @@ final class Ward implements ChangeAnswer, WriteAnswer {
         openRequests--;
     }
 
-    /** The next look finds what is still to do. */
+    /** The next reconciliation finds what is still to do. */
     @Override
     public void failed(Failure failure) {
         openRequests--;

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  */
 final class Flushing implements Timed {
 
-    /** The pause after a flush that the disk had no room for. */
+    /** The pause after a flush that the disk had no space for. */
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private final GroupId group;
@@ -41,7 +41,7 @@ final class Flushing implements Timed {
         if (unwantedBytes >= flushBytes) wantAll();
     }
 
-    /** Everything applied so far is to leave the journal. */
+    /** Requests a flush of all that is applied, so that the journal can release it. */
     void wantAll() {
         wantedIndex = Math.max(wantedIndex, appliedIndex);
         unwantedBytes = 0;

@@ -10,14 +10,14 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * The calls and letters that wait for the machine. A turn takes them until it has read its share of
+ * The calls and messages that wait for the machine. A turn takes them until it has read its share of
  * rows, so that the node's other groups get their turns.
  */
 final class Inbox {
 
     private static final int TURN_READ_BYTES_MAX = 4 << 20;
 
-    /** Further letters are dropped, as by a full link. The node bounds the calls. */
+    /** Further messages are dropped, as by a full link. The node bounds the calls. */
     private static final int LETTER_BYTES_MAX = 16 << 20;
 
     private record Waiting(RingInput input, long sinceNanos) {}

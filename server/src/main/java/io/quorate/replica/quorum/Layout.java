@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
  * LATEST   1, key          the stripped row
  * CHANGES  dot (8)         the key of that write
  * HISTORY  seat, dot (8)   a hint
- * META     1, key          nothing: the row has remains
- * META     a word          the applied index, the ledger, the ring
+ * META     1, key          nothing: the row has a tombstone
+ * META     a word          the applied index, the metadata, the ring
  * </pre>
  */
 final class Layout {
@@ -25,7 +25,7 @@ final class Layout {
     static final Bytes LEDGER = Bytes.utf8("ledger");
     static final Bytes RING = Bytes.utf8("ring");
 
-    /** Above the places of all keys. */
+    /** Above the store keys of all rows. */
     static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
 
     private Layout() {}

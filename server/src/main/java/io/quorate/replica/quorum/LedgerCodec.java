@@ -11,7 +11,7 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.List;
 
-/** Encodes a ledger without its ring, which rarely changes and has a row of its own. */
+/** Encodes the metadata without its ring, which rarely changes and has a row of its own. */
 final class LedgerCodec {
 
     private static final int JOINED = 1;

@@ -8,7 +8,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.Optional;
 
 /**
- * Encodes the letters of rings: the edition, one byte for the kind, and the fields in order. Rows
+ * Encodes the message envelopes of rings: the version, one byte for the kind, and the fields in order. Rows
  * have the same bytes as in the store. A new kind or field needs a new cluster version.
  */
 public final class LetterCodec {
@@ -53,7 +53,7 @@ public final class LetterCodec {
         return to.done();
     }
 
-    /** Empty if the bytes are no letter. The result shares their array. */
+    /** Empty if the bytes are malformed. The result shares their array. */
     public static Optional<Letter> decode(Bytes bytes) {
         return RowReader.untrusted(
                 bytes, from -> new Letter(from.varint(), new MessageReader(from).message()));

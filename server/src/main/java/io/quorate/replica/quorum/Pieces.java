@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a large {@link Redo} into the payloads of several entries, and joins them again. A row can
+ * Splits a large {@link Redo} into the payloads of several entries, and joins them again. A row can
  * have 7 MiB, and a journal with small segments takes no entry above 2 MiB. A crash may keep only
- * the first pieces, which then count for nothing.
+ * the first fragments, which then count for nothing.
  */
 final class Pieces {
 
-    /** The first byte of a piece. No redo begins with one of these. */
+    /** The first byte of a fragment. No redo begins with one of these. */
     private static final int FIRST = 0x7D;
 
     private static final int MIDDLE = 0x7E;
@@ -34,7 +34,7 @@ final class Pieces {
         return pieces;
     }
 
-    /** Whether a payload is a whole redo, or the last piece of one. */
+    /** Whether a payload is a whole redo, or the last fragment of one. */
     static boolean completes(Bytes payload) {
         return payload.at(0) != FIRST && payload.at(0) != MIDDLE;
     }

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The ports through which a ring's resident uses the outside world. None may block.
+ * The ports through which a ring's replica uses the outside world. None may block.
  *
  * @param outbox its owner connects it to all members and to the ring's holders
- * @param directory proposes a change to the directory. It may fail silently: the resident asks
+ * @param directory proposes a change to the directory. It may fail silently: the replica asks
  *     again each second until it is told a ring that has the change
  * @param wallMillis the time since 1970
- * @param pausedNanos how long what arrives now may have waited, because the process stood still
- * @param notes takes rare sentences for the operator's log
+ * @param pausedNanos how long what arrives now may have waited, because the process was paused
+ * @param notes takes rare lines for the operator's log
  */
 public record QuorumPorts(
         Durability durability,

@@ -34,7 +34,7 @@ import java.util.Queue;
 
 /**
  * A node's part in one ring, and the only interpreter of its machine's effects. The machine is made
- * when the store has all entries of past starts. One loop owns the resident.
+ * when the store has all entries of past starts. One loop owns the replica.
  */
 public final class QuorumResident implements Resident {
 
@@ -226,7 +226,7 @@ public final class QuorumResident implements Resident {
         return alarm.nanos();
     }
 
-    /** During an orderly stop, what it owes other members counts as one more. */
+    /** During a graceful shutdown, what it owes other members counts as one more. */
     @Override
     public int requestsInFlight() {
         boolean isDraining = !isStopping && machine.filter(QuorumMachine::isDraining).isPresent();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What a ring writes to the journal: the store's batch itself. So applying it, at once or after a
+ * The redo record that a ring writes to the journal: the store's batch itself. So applying it, at once or after a
  * crash, reads nothing and decides nothing.
  */
 final class Redo {
@@ -137,7 +137,7 @@ final class Redo {
         set(batch, Family.META, Layout.APPLIED, Layout.number(index));
     }
 
-    /** Adds a ledger and its ring to a batch, without an entry. */
+    /** Adds the metadata and its ring to a batch, without an entry. */
     static void set(StoreBatch batch, Ledger ledger) {
         var figures = new RowWriter(USUAL_BYTES);
         LedgerCodec.write(figures, ledger);

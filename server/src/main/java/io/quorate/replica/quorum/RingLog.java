@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A ring's entries on their way through the journal into the store, those of past starts first. */
+/** Writes a ring's entries to the journal, and applies them to the store. Entries of earlier starts are replayed first. */
 final class RingLog {
 
     /** How much a turn applies, and a fetch reads. */
@@ -116,7 +116,7 @@ final class RingLog {
         entries.reversed().forEach(unapplied::addFirst);
     }
 
-    /** Applies forced entries, and tells of each change that this process has appended. */
+    /** Applies synced entries, and reports each change that this process has appended. */
     void apply(Runnable kept) {
         for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
@@ -137,7 +137,7 @@ final class RingLog {
         }
     }
 
-    /** The store also passes pieces whose rest a crash has lost, so that they can be released. */
+    /** The store also passes fragments whose rest a crash has lost, so that they can be released. */
     private boolean takes(Entry entry) {
         Bytes payload = entry.payload();
         if (Pieces.completes(payload)) return writes(entry.index(), pieces.completedBy(payload));

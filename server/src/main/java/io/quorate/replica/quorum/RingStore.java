@@ -174,7 +174,7 @@ public final class RingStore implements Rows {
         return hints;
     }
 
-    /** Returns the place of the first row that the allowance did not take. */
+    /** Returns the store key of the first row that the budget did not take. */
     private Optional<Bytes> scan(
             Family family,
             Bytes from,

@@ -3,7 +3,7 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Alarm;
 
 /**
- * Limits a rate of bytes. Unused bytes count for a tenth of a second, so that no burst follows a
+ * A token bucket that limits bytes per second. Unused bytes count for a tenth of a second, so that no burst follows a
  * pause. A single request may use more than is left, and the next one then waits until that is made
  * up for.
  *

@@ -43,7 +43,7 @@ final class Checkpoints {
     /**
      * Takes a snapshot. The manifest is read from the copy itself, so that it matches.
      *
-     * @return empty if there is no room, or nothing was applied yet
+     * @return empty if there is no space, or nothing was applied yet
      */
     Optional<Manifest> take(Store live) throws IOException {
         String name = StateNames.checkpoint(++lastNumber);

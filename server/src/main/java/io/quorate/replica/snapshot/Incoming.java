@@ -107,7 +107,7 @@ final class Incoming {
     /**
      * Writes the next bytes of a file. Other bytes change nothing.
      *
-     * @return the bytes of the file that are here now; 0 if it was complete but damaged
+     * @return the bytes of the file that are here now; 0 if it was complete but corrupt
      */
     long write(int index, long offset, Bytes content) throws IOException {
         SnapshotFile file = manifest.files().get(index);

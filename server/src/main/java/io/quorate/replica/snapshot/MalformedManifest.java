@@ -1,6 +1,6 @@
 package io.quorate.replica.snapshot;
 
-/** The bytes are no manifest. They are forged, damaged or from a later release. */
+/** The bytes are not a valid manifest. They are forged, corrupt or from a later release. */
 public final class MalformedManifest extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,7 @@ import io.quorate.replica.journal.Disk;
 import java.io.IOException;
 
 /**
- * An empty file in a state's directory whose name says at which index the state came as a snapshot.
+ * An empty file in a state's directory whose name says at which index the state was installed from a snapshot.
  * No row could say that, because all rows are the sender's.
  */
 final class Origin {
@@ -14,7 +14,7 @@ final class Origin {
 
     private Origin() {}
 
-    /** Durable once the directory is forced. */
+    /** Durable once the directory is fsynced. */
     static void write(Disk state, long index) throws IOException {
         state.create(PREFIX + index, 0).close();
     }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Receives a snapshot. After an offer, it asks for the missing chunks, a few at a time and each
+ * Receives and installs a snapshot. After an offer, it requests the missing chunks, a few at a time and each
  * file in order. Then it has the snapshot checked and installs it. It never installs a snapshot
  * that brings nothing new.
  */
 public final class Receiving {
 
-    /** The replica, as receiving needs it. */
+    /** The replica, as the receiver needs it. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
@@ -217,7 +217,7 @@ public final class Receiving {
         owner.send(source, new SnapshotMessage.Want(id, chunk.file, chunk.offset, chunk.length));
     }
 
-    /** A chunk has arrived. Unrequested, repeated and damaged chunks change nothing. */
+    /** A chunk has arrived. Unrequested, repeated and corrupt chunks change nothing. */
     public void receive(long nowNanos, SnapshotMessage.Chunk chunk) {
         if (phase != Phase.FETCHING || !chunk.snapshot().equals(id) || !chunk.isSound()) return;
         for (Asked waiting : window) {
@@ -257,7 +257,7 @@ public final class Receiving {
     }
 
     /**
-     * The disk is full. The received part is deleted to free its room, and the sender is kept
+     * The disk is full. The received part is deleted to free its space, and the sender is kept
      * waiting. If it learned of a failure, it would take a new snapshot each time, which would not
      * fit either.
      */
@@ -339,7 +339,7 @@ public final class Receiving {
         snapshots.retire();
     }
 
-    /** Time has passed. Missing chunks are requested again, or the snapshot is given up. */
+    /** Time has passed. Missing chunks are requested again, or the snapshot is aborted. */
     public void tick(long nowNanos) {
         switch (phase) {
             case IDLE -> dropLeftovers();

@@ -24,7 +24,7 @@ final class Reusable {
     private final Disk coming;
     private final List<SnapshotFile> lacking = new ArrayList<>();
 
-    /** Looks for the files that a directory lacks. */
+    /** Finds the files that a directory lacks. */
     Reusable(Disk coming, Manifest manifest) throws IOException {
         this.coming = coming;
         Set<String> there = new TreeSet<>(coming.list().stream().map(Disk.Name::name).toList());
@@ -38,7 +38,7 @@ final class Reusable {
     void findIn(StateDisk disk, String live, String directory, Stores stores) throws IOException {
         for (Disk.Name found : disk.directory(live).list()) {
             if (lacking.isEmpty()) return;
-            // The database may delete the file at any time, so it gets a second name before
+            // The database may delete the file at any time, so it gets a hard link before
             // anything is checked.
             boolean isShared =
                     found.isFile()

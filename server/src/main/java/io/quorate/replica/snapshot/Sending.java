@@ -16,13 +16,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Sends snapshots. When a member needs one, it takes a snapshot and offers it until the member
- * answers. Then it sends the chunks that the member asks for, at a bounded rate. One snapshot
+ * Sends snapshots to members that lag too far for the log. When a member needs one, it takes a snapshot and offers it until the member responds. Then it sends the chunks that the member requests, at a bounded rate. One snapshot
  * serves all members that need one, as long as the journal continues from its end.
  */
 public final class Sending {
 
-    /** The replica, as sending needs it. */
+    /** The replica, as the sender needs it. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
@@ -190,7 +189,7 @@ public final class Sending {
         if (transfer != null) transfer.heardNanos = nowNanos;
     }
 
-    /** A receiver asks for a chunk. */
+    /** A receiver requests a chunk. */
     public void receive(long nowNanos, NodeId from, SnapshotMessage.Want want) {
         Transfer transfer = transfers.get(from);
         if (transfer == null || !isServed(want)) return;
@@ -229,7 +228,7 @@ public final class Sending {
             case FAILED -> {
                 owner.event(new SnapshotEvent.NotSent(from, "it could not install the snapshot"));
                 owner.ended(from, Optional.empty());
-                // This node's copy may be damaged, so the next receiver gets a new one.
+                // This node's copy may be corrupt, so the next receiver gets a new one.
                 if (transfers.isEmpty()) release();
             }
         }
@@ -268,7 +267,7 @@ public final class Sending {
         owner.ended(to, Optional.empty());
     }
 
-    /** Asks the disk for requested chunks, for one receiver after the other. */
+    /** Reads requested chunks from the disk, for one receiver after the other. */
     private void serve() {
         while (!rate.isSpent() && readings.size() < limits.windowChunks()) {
             Optional<NodeId> next = nextAsking();

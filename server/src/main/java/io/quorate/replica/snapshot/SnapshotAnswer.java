@@ -6,10 +6,10 @@ import io.quorate.core.store.Store;
 import java.util.List;
 import java.util.Optional;
 
-/** An answer to a call of {@link Snapshots}. */
+/** The result of a call of {@link Snapshots}. */
 public sealed interface SnapshotAnswer {
 
-    /** A snapshot was taken; empty if there is no room for one. */
+    /** A snapshot was taken; empty if there is no space for one. */
     record Taken(Optional<Manifest> manifest) implements SnapshotAnswer {}
 
     /** A chunk was read; empty if the snapshot is not there or cannot be read. */
@@ -25,8 +25,7 @@ public sealed interface SnapshotAnswer {
     /**
      * A chunk was written.
      *
-     * @param held the bytes of the file that this node has now; 0 if the file was complete but
-     *     damaged
+     * @param held the bytes of the file that this node has now; 0 if the file was complete but corrupt
      */
     record Written(Bytes snapshot, int file, long held) implements SnapshotAnswer {}
 
@@ -37,10 +36,10 @@ public sealed interface SnapshotAnswer {
      */
     record Finished(Bytes snapshot, Optional<String> why) implements SnapshotAnswer {}
 
-    /** The disk has no room for the incoming snapshot. */
+    /** The disk has no space for the incoming snapshot. */
     record NoRoom(Bytes snapshot, String why) implements SnapshotAnswer {}
 
-    /** The disk failed to store the incoming snapshot, for another reason than lack of room. */
+    /** The disk failed to store the incoming snapshot, for another reason than lack of space. */
     record Failed(Bytes snapshot, String why) implements SnapshotAnswer {}
 
     /** The snapshot is now the live state, which a restart will open. */

@@ -11,7 +11,7 @@ public sealed interface SnapshotEvent {
     /** This node took a snapshot of its state. */
     record Taken(long index, long bytes, int files) implements SnapshotEvent {}
 
-    /** This node could not take a snapshot, most likely because the disk has no room. */
+    /** This node could not take a snapshot, most likely because the disk has no space. */
     record NotTaken() implements SnapshotEvent {}
 
     /** This node began to offer a member a snapshot. */
@@ -29,12 +29,12 @@ public sealed interface SnapshotEvent {
     record ReceivingBegan(NodeId from, long index, long bytes, long bytesHeld)
             implements SnapshotEvent {}
 
-    /** A file arrived damaged. This node asks for it again. */
+    /** A file arrived corrupt. This node requests it again. */
     record DamagedFile(NodeId from, String file) implements SnapshotEvent {}
 
     /** This node installed the snapshot as its state. */
     record Installed(NodeId from, long index, long bytes, long nanos) implements SnapshotEvent {}
 
-    /** This node gave up a snapshot. */
+    /** This node aborted an incoming snapshot. */
     record NotInstalled(NodeId from, String why) implements SnapshotEvent {}
 }

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * @param offerNanos a receiver that is silent for this long gets the offer again
  * @param requestNanos a chunk that does not arrive for this long is requested again
  * @param stallNanos a receiver whose sender is silent for this long accepts another offer
- * @param silenceNanos a side that hears nothing for this long gives up; received data stays on the
+ * @param silenceNanos a side that receives nothing for this long gives up; received data stays on the
  *     disk
  * @param keepNanos how long an unused snapshot is kept for the next receiver
- * @param damagesMax how many files of a snapshot may arrive damaged before the receiver gives up
+ * @param damagesMax how many files of a snapshot may arrive corrupt before the receiver gives up
  */
 public record SnapshotLimits(
         int chunkBytes,

@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The messages between the sender and the receiver of a snapshot, the same for every engine. The
- * receiver asks for the parts that it lacks. So a lost message, a restart or a change of sender
+ * receiver requests the parts that it lacks. So a lost message, a restart or a change of sender
  * costs only the chunks that were on their way.
  */
 public sealed interface SnapshotMessage extends PeerMessage {
@@ -21,13 +21,13 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /**
-     * The sender's state is wrong, and it asks for the receiver's.
+     * The sender's state is corrupt, and it requests the receiver's.
      *
      * @param behindIndex the snapshot must end after this entry
      */
     record Needed(long behindIndex) implements SnapshotMessage {}
 
-    /** Offers a snapshot. Repeated until there is an answer. */
+    /** Offers a snapshot. Repeated until there is a response. */
     record Offer(Manifest manifest) implements SnapshotMessage {
         @Override
         public int bytes() {
@@ -39,7 +39,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
     record Underway(Bytes snapshot) implements SnapshotMessage {}
 
     /**
-     * Asks for a chunk.
+     * Requests a chunk.
      *
      * @param file the position of the file in the manifest
      */
@@ -77,7 +77,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
     enum Outcome {
         /** The receiver durably has everything in the snapshot, from it or from elsewhere. */
         HELD,
-        /** The receiver could not install it, because it is damaged or there is no room. */
+        /** The receiver could not install it, because it is corrupt or there is no space. */
         FAILED
     }
 

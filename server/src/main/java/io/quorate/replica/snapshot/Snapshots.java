@@ -3,13 +3,13 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Bytes;
 
 /**
- * The shelf of states as a replica uses it. Each call returns at once. The work runs in the order
+ * The snapshot operations on disk, as a replica uses them. Each call returns at once. The work runs in the order
  * of the calls, and a {@link SnapshotAnswer} brings the result later, so a replica never waits for
  * a disk.
  */
 public interface Snapshots {
 
-    /** The index at which the state that the node started with had come as a snapshot, or 0. */
+    /** The index at which the state that the node started with was installed from a snapshot, or 0. */
     long firstOrigin();
 
     /** Takes a snapshot of the state; {@link SnapshotAnswer.Taken}. */

@@ -17,13 +17,12 @@ public interface StateDisk {
     long roomBytes() throws IOException;
 
     /**
-     * Gives a file that is never written to again a second name in another directory. That name
-     * must be free. This takes no room for the content if the disk supports it.
+     * Hard-links an immutable file into another directory. The new name must be free. This takes no space for the content if the disk supports it.
      *
      * @return false if the file does not exist any more, or the disk does not support this
      */
     boolean share(String directory, String file, String with, String name) throws IOException;
 
-    /** Deletes a directory with its content, if it exists. Durable after a force of the root. */
+    /** Deletes a directory with its content, if it exists. Durable after an fsync of the root. */
     void deleteDirectory(String name) throws IOException;
 }

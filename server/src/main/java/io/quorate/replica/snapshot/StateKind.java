@@ -11,7 +11,7 @@ import io.quorate.replica.quorum.RingStore;
 import java.util.List;
 import java.util.Optional;
 
-/** What the stores of a shelf hold, as far as the shelf must look into them. */
+/** The kind of state in a store, as far as snapshots must read and verify it. */
 public enum StateKind {
     /** The state of a consensus group. */
     KEY_VALUE {
@@ -75,7 +75,7 @@ public enum StateKind {
         }
     };
 
-    /** What a snapshot says of itself. */
+    /** A snapshot's metadata, read from its rows. */
     record Summary(LogId applied, long revision, List<Home> homes) {}
 
     abstract LogId durableApplied(Store store);

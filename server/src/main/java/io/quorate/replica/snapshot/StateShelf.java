@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A group's states on its disk: the live one, the copies that are being sent, and the incoming one.
+ * A group's state directories on disk: the live state, the checkpoints that are being sent, and the incoming one.
  * Owned by one thread. Other threads use the stores that it returns as {@link Store} says.
  *
- * <p>A state is live once its mark is durable, which is written after everything else. If several
- * have marks, the highest number is the live one. So an install is a single step, and a power cut
+ * <p>A state is live once its marker file is durable, which is written after everything else. If several
+ * have markers, the highest number is the live one. So an install is atomic, and a power cut
  * leaves either the old state or the new one, complete.
  */
 public final class StateShelf implements AutoCloseable {
@@ -74,7 +74,7 @@ public final class StateShelf implements AutoCloseable {
             }
             Incoming.forgetHashes(disk.directory(StateNames.state(number)));
             var shelf = new StateShelf(disk, stores, kind, number, live);
-            // A process that ended before its force may have left the mark only in the cache.
+            // A process that ended before its fsync may have left the marker only in the page cache.
             if (isNew) shelf.mark(number);
             else disk.root().forceDirectory();
             for (Disk.Name name : disk.root().list()) shelf.deleteIfOld(name);
@@ -116,7 +116,7 @@ public final class StateShelf implements AutoCloseable {
     }
 
     /**
-     * The index at which the state that the shelf was opened with had come as a snapshot; 0 if it
+     * The index at which the state that was live at opening was installed from a snapshot; 0 if it
      * began here. Any thread may ask.
      */
     public long firstOrigin() {
@@ -126,7 +126,7 @@ public final class StateShelf implements AutoCloseable {
     /**
      * Makes the live state durable.
      *
-     * @return false if there is no room for it
+     * @return false if there is no space for it
      */
     public boolean flush() {
         return live.flush();
@@ -140,7 +140,7 @@ public final class StateShelf implements AutoCloseable {
     /**
      * Takes a snapshot of the live state.
      *
-     * @return empty if there is no room, or nothing was applied yet
+     * @return empty if there is no space, or nothing was applied yet
      */
     public Optional<Manifest> take() throws IOException {
         return checkpoints.take(live);
@@ -152,7 +152,7 @@ public final class StateShelf implements AutoCloseable {
         return checkpoints.read(snapshot, file, offset, length);
     }
 
-    /** The homes that a snapshot names, which was taken here and is not released. */
+    /** The keyspace locations that a snapshot names, which was taken here and is not released. */
     public List<Home> homesIn(Manifest snapshot) {
         return checkpoints.homesIn(snapshot.id());
     }
@@ -191,7 +191,7 @@ public final class StateShelf implements AutoCloseable {
     /**
      * Writes a chunk.
      *
-     * @return the bytes of the file that are here now; 0 if it was complete but damaged
+     * @return the bytes of the file that are here now; 0 if it was complete but corrupt
      */
     public long write(Bytes snapshot, int file, long offset, Bytes content) throws IOException {
         return coming(snapshot).write(file, offset, content);

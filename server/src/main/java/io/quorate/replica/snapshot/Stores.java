@@ -5,7 +5,7 @@ import io.quorate.core.store.Store;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The state machine's databases, named by their directories on a {@link StateDisk}. */
+/** Opens and checkpoints the state machine's databases, named by their directories on a {@link StateDisk}. */
 public interface Stores {
 
     /** Opens the database in a directory. An empty directory becomes a new one. */
@@ -16,10 +16,10 @@ public interface Stores {
 
     /**
      * Copies a database into a new directory, with all families as they are at one moment of this
-     * call. The database stays in use. The copy takes room only for what the database deletes
+     * call. The database stays in use. The copy takes space only for what the database deletes
      * later.
      *
-     * @return false if there is no room
+     * @return false if there is no space
      */
     boolean checkpoint(Store store, String directory) throws IOException;
 

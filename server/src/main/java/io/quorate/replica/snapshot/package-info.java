@@ -1,13 +1,10 @@
 /**
- * Sends the state itself to a member whose log is too short. A snapshot is a copy of the state
- * machine's files at one moment. Files are named by their content, sent in chunks, and put in place
- * in one step.
+ * Snapshot transfer: sends the state itself to a member whose log is too short. A snapshot is a copy of the state
+ * machine's files at one moment. Files are named by their content, sent in chunks, and installed atomically.
  *
  * <p>{@link io.quorate.replica.snapshot.Sending} and {@link io.quorate.replica.snapshot.Receiving}
- * are the two sides, driven by a replica's turns. {@link io.quorate.replica.snapshot.StateShelf}
- * keeps the states on the disk, synchronous and deterministic, over the ports {@link
- * io.quorate.replica.snapshot.StateDisk} and {@link io.quorate.replica.snapshot.Stores}. {@link
- * io.quorate.replica.snapshot.Snapshots} lets a replica use it without waiting. This package knows
+ * are the two sides, driven by a replica's turns. {@code StateDirectories}
+ * in {@code replica.storage} keeps the states on disk, and {@link io.quorate.replica.snapshot.Snapshots} lets a replica use it without waiting. This package knows
  * no engine, no database, no thread and no clock. A committed state is the same everywhere, so any
  * member can send it to any other.
  *

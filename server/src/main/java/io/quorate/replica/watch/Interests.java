@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the watches that want a change: those of one key in a table, and those of ranges by their
- * bounds. So with ten thousand watches of other keys, a change costs one lookup and a few
+ * Finds the watches that match a change: those of one key in a hash table, and those of ranges in an interval tree. So with ten thousand watches of other keys, a change costs one lookup and a few
  * comparisons.
  */
 final class Interests {
@@ -38,7 +37,7 @@ final class Interests {
         };
     }
 
-    /** All watches that want an event. */
+    /** All watches that match an event. */
     List<Watcher> in(KeyEvent event) {
         List<Watcher> found = new ArrayList<>();
         ofAll.find(event.row(), found);

@@ -7,8 +7,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides when watches get a progress mark. Every message postpones the next mark, but that is
- * checked only when the mark would be due. So a busy watch costs nothing here.
+ * Decides when watches get a progress notification (a mark). Every message postpones the next one, but that is checked only when it would be due. So a busy watch costs nothing here.
  */
 final class ProgressMarks {
 

@@ -5,7 +5,7 @@ import io.quorate.core.state.ChangeId;
 import io.quorate.core.state.KeyEvent;
 
 /**
- * The most recent changes without a gap, as many as fit into a number of bytes. All watches read
+ * A ring buffer of the most recent changes without a gap, as many as fit into a number of bytes. All watches read
  * the same ones, so each change is in memory once. Owned by the loop.
  */
 final class RecentChanges {
@@ -38,7 +38,7 @@ final class RecentChanges {
         coveredFrom = ChangeId.first(revision + 1);
     }
 
-    /** Adds the next change, and drops the oldest ones if there is no room. */
+    /** Adds the next change, and drops the oldest ones if the buffer is full. */
     void add(KeyEvent event) {
         if (size == ring.length) resize(2 * ring.length);
         ring[(first + size) & ring.length - 1] = event;
@@ -73,7 +73,7 @@ final class RecentChanges {
         first = 0;
     }
 
-    /** Whether the ring has every change from this one on. */
+    /** Whether the buffer has every change from this one on. */
     boolean covers(ChangeId from) {
         return from.compareTo(coveredFrom) >= 0;
     }

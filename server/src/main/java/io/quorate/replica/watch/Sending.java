@@ -5,7 +5,7 @@ import io.quorate.core.state.KeyEvent;
 import java.util.List;
 
 /**
- * One message of events to a watch.
+ * One batch of events, sent to a watch as one message.
  *
  * @param events the events, in the order of the changes
  * @param through the watch has now received every event up to this revision. If the message also

@@ -6,7 +6,7 @@ import io.quorate.core.state.KeySpan;
 import java.util.function.Consumer;
 
 /**
- * Finds the spans that contain a key. It is a treap that is sorted by the beginnings of the spans,
+ * An interval tree that finds the key spans that contain a key. It is a treap that is sorted by the beginnings of the spans,
  * in which each node knows the furthest end below it (Cormen et al., chapter 17). Adding and
  * removing a span takes logarithmic time, and so does a search that finds none. The shape follows
  * from numbers that the owner gives, so it is the same in every run.

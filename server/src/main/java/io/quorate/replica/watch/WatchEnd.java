@@ -20,7 +20,7 @@ public sealed interface WatchEnd {
     /** This node has reached its limit of watches. */
     record TooMany() implements WatchEnd {}
 
-    /** This node's state is damaged or wrong. Use another node. */
+    /** This node's state is corrupt. Use another node. */
     record Unsound() implements WatchEnd {}
 
     /** This node is stopping. */

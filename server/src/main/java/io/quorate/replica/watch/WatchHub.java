@@ -19,13 +19,12 @@ import java.util.Optional;
 
 /**
  * The watches of one group. Applying a change only marks the watches that it concerns. Each turn
- * then sends them a bounded amount of events. The events come from the ring of recent changes. A
- * watch that has fallen behind the ring gets them from a page of the store, which is read off the
+ * then sends them a bounded amount of events. The events come from the buffer of recent changes. A
+ * watch that has fallen behind the buffer gets them from a page of the store, which is read off the
  * loop. A watch whose sink is not ready waits; it takes no memory but for its position in the
  * sequence of changes.
  *
- * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the answer to a
- * read. They report everything else by {@link WatchSignal}.
+ * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the callback of a read. They report everything else by {@link WatchSignal}.
  */
 public final class WatchHub {
 
@@ -67,9 +66,9 @@ public final class WatchHub {
 
     /**
      * Begins a watch. Its first message comes at once, and says from which revision on the watch
-     * shows changes.
+     * delivers changes.
      *
-     * @param from the first revision to show, at most the state's next; 0 for the state's next
+     * @param from the first revision to deliver, at most the state's next; 0 for the state's next
      * @param progressNanos the longest time between two messages while the sink is ready
      * @return the watch's number in signals; empty if the watch has already ended
      */
@@ -112,7 +111,7 @@ public final class WatchHub {
         return watchers.size();
     }
 
-    /** The number of watches that have fallen behind the ring of recent changes. */
+    /** The number of watches that have fallen behind the buffer of recent changes. */
     public int behind() {
         return behind.size() + reading;
     }
@@ -147,7 +146,7 @@ public final class WatchHub {
     }
 
     /**
-     * Ends all watches, because the state is wrong. No new one can begin until the state is
+     * Ends all watches, because the state is corrupt. No new one can begin until the state is
      * replaced.
      */
     public void condemned() {
@@ -155,7 +154,7 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Unsound());
     }
 
-    /** The state may be shown again. */
+    /** The state may be served again. */
     public void acquitted() {
         isCondemned = false;
     }
@@ -185,7 +184,7 @@ public final class WatchHub {
         for (Watcher watcher : watchers.values()) concerns(watcher, missed);
     }
 
-    /** Takes a signal. */
+    /** Handles a signal. */
     public void take(WatchSignal signal) {
         switch (signal) {
             case WatchSignal.Ready(long id) ->
@@ -209,7 +208,7 @@ public final class WatchHub {
         return Optional.ofNullable(watchers.get(id));
     }
 
-    /** Tells the time, at the beginning of every turn. */
+    /** Sets the time, at the beginning of every turn. */
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
         if (hasLeader) leaderlessSinceNanos = Optional.empty();
@@ -219,7 +218,7 @@ public final class WatchHub {
         marks.due(nowNanos, this::owesMark);
     }
 
-    /** Says when the hub needs a turn: for a mark, or because there is no leader. */
+    /** Says when the hub needs a turn: for a progress notification, or because there is no leader. */
     public void arm(Alarm alarm, boolean hasLeader) {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
         if (places == 0) return;
@@ -383,12 +382,12 @@ public final class WatchHub {
         watcher.sink.send(new Sending(events, watcher.next.revision() - 1, term, revision));
     }
 
-    /** The size of the ring of recent changes, in bytes. */
+    /** The size of the buffer of recent changes, in bytes. */
     long recentBytes() {
         return recent.bytes();
     }
 
-    /** The number of watches that wait for a progress mark. */
+    /** The number of watches that wait for a progress notification. */
     int marks() {
         return marks.size();
     }

@@ -4,7 +4,7 @@ package io.quorate.replica.watch;
  * Limits on the resources that watches use.
  *
  * @param watchesMax watches at once, on one node
- * @param recentBytes the size of all rings of recent changes on one node, in bytes. A watch that is
+ * @param recentBytes the size of all buffers of recent changes on one node, in bytes. A watch that is
  *     further behind reads from the store
  * @param responseBytes the most bytes of events in one message, which has at least one event. A
  *     client that never reads costs this much and what its stream buffers
@@ -13,7 +13,7 @@ package io.quorate.replica.watch;
  * @param bytesPerTurn the most bytes of events that one turn sends
  * @param readsMax the most pages to read from the store at the same time
  * @param leaderlessNanos how long a node without a leader keeps its watches. Behind a partition
- *     they would show nothing, and only look idle
+ *     they would deliver nothing, and only look idle
  */
 public record WatchLimits(
         int watchesMax,
@@ -26,7 +26,7 @@ public record WatchLimits(
         long leaderlessNanos) {
 
     /**
-     * Room for 10,000 idle watches and as many again. One turn spends a few milliseconds on them.
+     * Capacity for 10,000 idle watches and as many again. One turn spends a few milliseconds on them.
      */
     public static WatchLimits defaults() {
         return new WatchLimits(20_000, 16 << 20, 32 << 10, 1_024, 64, 256 << 10, 1, 5_000_000_000L);

@@ -6,6 +6,6 @@ public interface WatchPorts {
     /** Reads a page off the loop. The result of {@link PageWork#read} comes back as a signal. */
     void read(PageWork work);
 
-    /** Asks for another turn; {@link WatchSignal.GoOn} comes back. */
+    /** Requests another turn; {@link WatchSignal.GoOn} comes back. */
     void goOn();
 }

@@ -17,6 +17,6 @@ public sealed interface WatchSignal {
     /** The store was closed before the page was read. */
     record PageLost(long watch) implements WatchSignal {}
 
-    /** The hub gets the turn that it asked for. */
+    /** The hub gets the turn that it requested. */
     record GoOn() implements WatchSignal {}
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A real disk that can be told to fail, to be full, or to take its time. */
+/** A real disk that can be told to fail, to be full, or to be slow. */
 final class FaultyDisk implements Disk {
 
     private final Disk disk;
@@ -28,7 +28,7 @@ final class FaultyDisk implements Disk {
         this.isFull = isFull;
     }
 
-    /** The next force fails, and all after it seem to succeed, as on a real one. */
+    /** The next fsync fails, and all after it seem to succeed, as on a real one. */
     void failNextForce() {
         failsForce = true;
     }

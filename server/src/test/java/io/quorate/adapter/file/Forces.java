@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 
-/** What this process has forced to its disk, as the JDK itself records it. */
+/** Records the fsync calls of this process, with the JDK's flight recorder. */
 public final class Forces {
 
     private static final String EVENT = "jdk.FileForce";
@@ -22,7 +22,7 @@ public final class Forces {
         void run() throws Exception;
     }
 
-    /** The files and directories that were forced during a use, in order. */
+    /** The files and directories that were synced during a use, in order. */
     public static List<Path> during(Use use) throws Exception {
         Path file = Files.createTempFile("forces", ".jfr");
         try (var recording = new Recording()) {

@@ -88,7 +88,7 @@ class JournalThreadTest {
             return next;
         }
 
-        /** All that is told up to something, and that. */
+        /** The notifications up to and including a given one. */
         List<Told> until(Told last) throws InterruptedException {
             List<Told> all = new ArrayList<>();
             do {
@@ -135,7 +135,7 @@ class JournalThreadTest {
     void aFailedForceIsToldOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         int forces;
-        // The disk has no room for a segment ahead, so that no other force takes the fault.
+        // The disk has no space for a segment ahead, so that no other fsync takes the fault.
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
         try (var thread = new JournalThread(journal, ears).start()) {
@@ -205,7 +205,7 @@ class JournalThreadTest {
         }
     }
 
-    /** A snapshot was installed, and its log released, while a truncation waited for room. */
+    /** A snapshot was installed, and its log released, while a truncation waited for space. */
     @Test
     void aReleaseMayOvertakeATruncationThatWaitsForRoom() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));

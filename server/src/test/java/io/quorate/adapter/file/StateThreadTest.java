@@ -37,7 +37,7 @@ class StateThreadTest {
         states = new StateThread(StateShelf.open(disk, disk), _ -> {}, failures::add);
     }
 
-    /** Something long, whose asker is gone when it is done. */
+    /** A long task whose caller is gone when it ends. */
     private void beginSomethingLong() throws InterruptedException {
         states.ask(
                 _ -> {

@@ -57,7 +57,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Snapshots of a real shelf, saved by virtual time. */
+/** Snapshots of real state directories, saved in virtual time. */
 final class MaintenanceServiceTest {
 
     private static final int MIB = 1 << 20;
@@ -235,7 +235,7 @@ final class MaintenanceServiceTest {
     }
 
     /**
-     * Nothing was written between: both got the same, and the first to end takes it from nobody.
+     * Nothing was written in between, so both clients share one snapshot. The first release must not take it from the other.
      */
     @Test
     void whoReleasesASnapshotReleasesItForNobodyElse() throws Exception {
@@ -249,7 +249,7 @@ final class MaintenanceServiceTest {
         assertEquals(Optional.empty(), shelf.read(snapshot.id(), largest(snapshot), 0, 1));
     }
 
-    /** What is due within so many milliseconds happens, each at its time. */
+    /** Advances time, and runs each task when it is due. */
     private void goOn(long millis) {
         for (long gone = 0; gone < millis; gone += 10) {
             time.advance(10, TimeUnit.MILLISECONDS);
@@ -311,7 +311,7 @@ final class MaintenanceServiceTest {
         assertTrue(asked.answer.isPresent());
     }
 
-    /** A call, and what came of it. */
+    /** A call, and its result. */
     private static final class Asked<T> implements StreamObserver<T> {
 
         private Optional<T> answer = Optional.empty();
@@ -355,7 +355,7 @@ final class MaintenanceServiceTest {
         }
     }
 
-    /** The shelf, asked without a thread of its own. */
+    /** A snapshot source that runs on the caller's thread. */
     private final class Source implements SnapshotSource {
 
         private boolean hasStopped;

@@ -50,7 +50,7 @@ class ConsoleChangesTest {
         server.close();
     }
 
-    /** A console where changes come to what the test says. */
+    /** A console whose changes have the outcome that the test sets. */
     private final class Changing extends EchoingConsole {
 
         @Override

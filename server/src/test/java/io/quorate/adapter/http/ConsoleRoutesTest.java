@@ -171,7 +171,7 @@ class ConsoleRoutesTest {
         }
     }
 
-    /** Fails as a stage does that hangs on another. */
+    /** Fails with a wrapped exception, as a dependent stage does. */
     private static final class Failing extends EchoingConsole {
 
         private final RuntimeException why;

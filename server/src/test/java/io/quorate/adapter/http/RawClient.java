@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection that sends what it is told, and reads answers strictly: a character a byte. */
+/** A connection that sends what it is told, and reads responses strictly: a character a byte. */
 record RawClient(Socket socket, BufferedReader in) implements AutoCloseable {
 
     /** What came back for one request. */

@@ -53,7 +53,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Pitfall 64: nothing goes on in a process whose core broke. */
+/** Pitfall 64: nothing may continue in a process whose core has failed. */
 class NodeLoopTest {
 
     private static final long PATIENCE_SECONDS = 60;

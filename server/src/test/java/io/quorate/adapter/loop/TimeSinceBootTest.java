@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** What a node goes by is what Linux counts since the boot, suspended or not. */
+/** A node's clock is Linux's time since boot, which includes suspensions. */
 @EnabledOnOs(OS.LINUX)
 class TimeSinceBootTest {
 

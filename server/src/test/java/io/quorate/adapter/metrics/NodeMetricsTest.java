@@ -249,7 +249,7 @@ class NodeMetricsTest {
         assertEquals(1, read("quorate_disk_backend_flush_duration_seconds_count"));
     }
 
-    /** How the node stands says the file system too, which may take its time. */
+    /** A sample of the node also queries the file system, which may be slow. */
     @Test
     void aTurnDoesNotAskHowTheNodeStands() {
         try (var ofTurns = new NodeMetrics(N1, "0.1.0")) {

@@ -51,7 +51,7 @@ final class LeaseBenchmark {
         }
     }
 
-    /** At 10,000 a second. Long lives vary, so they end in another order than they began. */
+    /** At 10,000 a second. Long TTLs vary, so they end in another order than they began. */
     private void put(long ttlNanos) {
         var random = new SplittableRandom(1);
         for (int done = 0; done < KEYS; done += PUTS_A_BATCH) {

@@ -24,8 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rows that were removed stay in the database as long as a view may see them. Entries do not pass
- * them again and again: what they pass is counted, as RocksDB counts it. With {@code
+ * Tombstones stay in the database as long as a view may see their rows. Entries must not scan them again and again. The test uses RocksDB's own count of skipped rows. With {@code
  * -Dremoved.rows=10000000} it is a benchmark.
  */
 class RemovedRowsTest {
@@ -106,7 +105,7 @@ class RemovedRowsTest {
         }
     }
 
-    /** Each removed row is passed a few times, however many entries there are. */
+    /** Each removed row is skipped a few times, however many entries there are. */
     private void report(String what, int entries, long before) {
         long passed = passed() - before;
         if (ROWS > 1_000_000) {

@@ -45,7 +45,7 @@ class RocksCrashTest {
 
     @TempDir Path parent;
 
-    /** A process of its own, killed three times, each time as soon as it has said enough. */
+    /** A process of its own, killed three times, each time as soon as it has printed enough. */
     @Test
     void agreesWithItsAppliedIndexWheneverItIsKilled() throws IOException, InterruptedException {
         Path directory = parent.resolve("store");
@@ -89,7 +89,7 @@ class RocksCrashTest {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** Writes for ever and says, one number a line, what is durable. */
+    /** Writes forever, and prints the durable index, one number a line. */
     static final class Writer {
 
         public static void main(String[] args) throws IOException {
@@ -108,7 +108,7 @@ class RocksCrashTest {
         }
     }
 
-    /** Opens what a crash left and holds every key against the entry that wrote it last. */
+    /** Opens what a crash left and checks every key against the entry that wrote it last. */
     private static long survivor(Path directory) throws IOException {
         try (RocksStore store = RocksStore.open(directory, SMALL)) {
             var machine = new KeyValueMachine(store);

@@ -233,8 +233,7 @@ class CommandCodecTest {
     }
 
     /**
-     * The first three bytes say format, kind and flags; a node must not skip what it is new to.
-     * What is not refused is another command, in the one form it has.
+     * The first three bytes say format, kind and flags; a node must not skip what it does not know. Bytes that are not refused are the canonical form of another command.
      */
     @Test
     void refusesEveryUnknownFormatKindAndFlag() {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Each letter is a member: a and b tell that digest, x that it is damaged, - nothing. */
+/** Each letter is a member: a and b report that digest, x reports corruption, and - does not report. */
 class DigestVerdictTest {
 
     @Test
@@ -39,7 +39,7 @@ class DigestVerdictTest {
         assertEquals(unsound(nodes(4), nodes(1, 2, 3)), verdict("aaa", "b"));
     }
 
-    /** With it nobody is replaced: a minority must not overrule whom it cannot hear. */
+    /** No state is replaced then, because a minority must not overrule silent members. */
     @Test
     void withNoMajorityNobodyIsUnsound() {
         var divided = new DigestVerdict.Divided();
@@ -51,7 +51,7 @@ class DigestVerdictTest {
         assertEquals(divided, verdict("abx", ""));
     }
 
-    /** Who does not tell may still be the one that differs. */
+    /** A member that does not report may still be the one that differs. */
     @Test
     void aDivisionLastsUntilAMajorityIsAlike() {
         var divided = new DigestVerdict.Divided();
@@ -72,7 +72,7 @@ class DigestVerdictTest {
         assertEquals(unsound(nodes(3, 4), nodes(1, 2, 5)), verdict("aabxa", ""));
     }
 
-    /** What should be there was kept apart from the rows: two damaged states still outvote one. */
+    /** The expected digest does not come from the rows, so two corrupt states still outvote one. */
     @Test
     void whatADamagedStateShouldComeToCounts() {
         assertEquals(unsound(nodes(2, 3), nodes(1)), verdict("aAA", ""));
@@ -83,7 +83,7 @@ class DigestVerdictTest {
         assertEquals(unsound(nodes(2, 3), nodes(1)), afterDivision("aAA"));
     }
 
-    /** The last undamaged one may be the one that is wrong. */
+    /** The last intact one may be the one that is wrong. */
     @Test
     void anUndamagedStateIsNotBelievedAgainstWhatMostShouldComeTo() {
         assertEquals(new DigestVerdict.Divided(), verdict("bAA", ""));
@@ -113,7 +113,7 @@ class DigestVerdictTest {
         assertFalse(most.allows(nodes(1, 2, 3), nodes(2, 4)), "a sound one goes, too");
     }
 
-    /** Whose state is to be kept is for an operator to say, who may say it with a change. */
+    /** The operator chooses whose state to keep, and may do so by a membership change. */
     @Test
     void dividedStatesForbidNoChange() {
         assertTrue(verdict("ab", "").allows(nodes(1, 2), nodes(1)));

@@ -108,7 +108,7 @@ class FenceTest {
         assertEquals(new Outcome.Put(5), outcomes.get(5));
     }
 
-    /** The fence is looked at before the change: a holder may give the lock up with its last. */
+    /** The fence is checked before the change, so a holder may release the lock with its last change. */
     @Test
     void letsThroughTheChangeThatGivesTheLockUp() {
         Fence fence = taken(LOCK);

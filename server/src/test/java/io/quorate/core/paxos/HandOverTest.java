@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
-/** Leaders with damaged states must not pass the leadership among themselves for ever. */
+/** Leaders with corrupt states must not pass the leadership among themselves for ever. */
 class HandOverTest {
 
     private final Parliament house = new Parliament(5, 5);
@@ -42,7 +42,7 @@ class HandOverTest {
         assertEquals(n(3), house.leader().orElseThrow().id);
     }
 
-    /** In seed 11312, the first heir could reach nobody else. */
+    /** In seed 11312, the first transferee could reach nobody else. */
     @Test
     void aLeaderThatGetsTheLeadershipBackChoosesAnotherHeir() {
         for (int heir = 2; heir <= 3; heir++) {

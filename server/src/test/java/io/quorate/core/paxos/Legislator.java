@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One engine over the real journal and a disk in memory. A test plays its peers, or a {@link
+ * A test fixture for one engine over the real journal and a disk in memory. A test plays its peers, or a {@link
  * Parliament} does.
  */
 final class Legislator {
@@ -52,7 +52,7 @@ final class Legislator {
     final List<Effect> effects = new ArrayList<>();
     final List<Entry> applied = new ArrayList<>();
 
-    /** What has left it. */
+    /** The messages that it has sent. */
     final List<Effect.Send> sent = new ArrayList<>();
 
     final List<Input> inbox = new ArrayList<>();
@@ -239,7 +239,7 @@ final class Legislator {
         }
     }
 
-    /** The process stands still. */
+    /** The process is paused. */
     void pause(int millis) {
         nowNanos += millis * MILLISECOND;
     }

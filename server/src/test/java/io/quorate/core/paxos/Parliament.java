@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Legislators whose messages take a millisecond, unless they are lost. n1 leads at first. */
+/** A test cluster of engines whose messages take a millisecond, unless they are lost. n1 leads at first. */
 final class Parliament {
 
     /** Decides which messages are lost. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Random changes of the membership and hand-overs in a random run: any set of voters and learners
+ * Random changes of the membership and leadership transfers in a random run: any set of voters and learners
  * may be asked for, of whomever is or was or is not yet a member, at any time, of any server.
  */
 final class Churn {
@@ -104,7 +104,7 @@ final class Churn {
         return new Target(voters, learners);
     }
 
-    /** Every answer is to a question, and comes once. */
+    /** Every response belongs to a request, and comes once. */
     void observe(NodeId server, Effect effect) {
         switch (effect) {
             case Effect.Reconfigured(long request, long index) -> {

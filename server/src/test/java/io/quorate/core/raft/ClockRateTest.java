@@ -122,7 +122,7 @@ class ClockRateTest {
         }
     }
 
-    /** At which index n1 serves a read after n2 or n3 committed news, and at which the news is. */
+    /** At which index n1 serves a read after n2 or n3 committed a new entry, and the index of that entry. */
     private record Read(Optional<Long> servedAt, long news) {}
 
     private static Read readOfDeposed(ReadLease lease, int percent, int othersPercent) {
@@ -135,7 +135,7 @@ class ClockRateTest {
         return new Read(cluster.servedAt, news);
     }
 
-    /** The bound is there for a reason: this is what it keeps away. */
+    /** The bound is there for a reason: this is what it prevents. */
     @Test
     void aLeaseFarOutsideItsBoundServesAStaleRead() {
         Read read = readOfDeposed(ReadLease.ON, 50, 200);

@@ -247,7 +247,7 @@ class ElectionTest {
         assertEquals(Role.LEADER, leader.status().role());
     }
 
-    /** Only who saw its leader's connection close drops its stickiness, and campaigns soon. */
+    /** Only a node that saw its leader's connection close drops its stickiness, and campaigns soon. */
     @Test
     void aClosedConnectionFromTheLeaderStartsAPreVoteSoon() {
         var n1 = Servers.follower(1);

@@ -66,7 +66,7 @@ class FollowingTest {
                 n1.receives(2, append(3, 1, 1, 0, 3)));
     }
 
-    /** "If an existing entry conflicts": a short, late or repeated message cuts nothing. */
+    /** "If an existing entry conflicts": a short, late or repeated message truncates nothing. */
     @Test
     void aMessageThatDoesNotConflictCutsNothing() {
         var n1 = Servers.follower(2, 1, 2, 2);
@@ -113,7 +113,7 @@ class FollowingTest {
                 n1.receives(2, append(3, 0, 0, 0, 1, 1, 1, 1, 2, 2)));
     }
 
-    /** A committed entry is never deleted: whoever asks for it is damaged, or this server is. */
+    /** A committed entry is never deleted: whoever asks for it is corrupt, or this server is. */
     @Test
     void aConflictWithACommittedEntryHaltsTheServer() {
         var n1 = Servers.follower(2, 1, 1);
@@ -161,7 +161,7 @@ class FollowingTest {
                 follower.receives(2, append(200_000, 2, 50_000, 0)));
     }
 
-    /** A ticket answers for what still stands: what a truncation overtook is not durable. */
+    /** A ticket covers only entries that are still in the log, not those truncated since. */
     @Test
     void aTicketThatATruncationOvertookAcknowledgesNothing() {
         var n1 = Servers.follower(1);
@@ -171,7 +171,7 @@ class FollowingTest {
         assertEquals(List.of("apply [2/1:c1 2/2:c2]"), n1.persisted(2));
     }
 
-    /** Written and cut within one turn, it never reaches the disk. */
+    /** Written and truncated within one turn, it never reaches the disk. */
     @Test
     void whatIsCutInTheTurnThatWroteItIsNeverWritten() {
         var n1 = Servers.follower(1);
@@ -187,7 +187,7 @@ class FollowingTest {
                         new Input.Received(Servers.n(3), append(2, 0, 0, 0, 2))));
     }
 
-    /** The answers of a turn are one answer. */
+    /** The responses of a turn are combined into one. */
     @Test
     void theMessagesOfATurnAreAnsweredOnce() {
         var n1 = Servers.follower(1);

@@ -27,7 +27,7 @@ class LeadershipTest {
         return new RequestVote(term, new LogId(lastTerm, lastIndex));
     }
 
-    /** Thesis 6.2: without a quorum's answers for an election timeout a leader steps down. */
+    /** Thesis 6.2: without a quorum's responses for an election timeout a leader steps down. */
     @Test
     void aLeaderThatNoQuorumAnswersStepsDown() {
         var n1 = Servers.leader(2);
@@ -54,7 +54,7 @@ class LeadershipTest {
                 n1.receives(2, requestVote(2, 1, 9)));
     }
 
-    /** Whom it could not hand over to may yet be elected by those whom it does not reach. */
+    /** A node to which it could not transfer leadership may still be elected by nodes that it cannot reach. */
     @Test
     void aLeaderThatResignsLetsTheOthersGoFirst() {
         var n1 = Servers.leader(2);
@@ -92,7 +92,7 @@ class LeadershipTest {
         assertTrue(n1.ticks(1).contains("send n2 PreVote term=3 last=2/2"));
     }
 
-    /** Answers that waited during a pause do not show that nobody was elected meanwhile. */
+    /** Responses that waited during a pause do not show that nobody was elected meanwhile. */
     @Test
     void aLeaderThatWasPausedStepsDownWhateverComesFirst() {
         var n1 = Servers.leader(2);
@@ -122,7 +122,7 @@ class LeadershipTest {
         }
     }
 
-    /** A server one term above everybody is not stuck: its answer brings the leader up. */
+    /** A server one term above everybody is not stuck: its response raises the leader's term. */
     @Test
     void aServerInALaterTermTellsTheLeaderSo() {
         assertEquals(
@@ -130,7 +130,7 @@ class LeadershipTest {
                 Servers.follower(5).receives(2, append(4, 0, 0, 0)));
     }
 
-    /** Section 5.2: "at most one leader can be elected in a given term"; two mean damage. */
+    /** Section 5.2: "at most one leader can be elected in a given term"; two mean corruption. */
     @Test
     void twoLeadersOfATermHaltTheServer() {
         var n1 = Servers.follower(1);

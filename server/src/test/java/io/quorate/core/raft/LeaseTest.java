@@ -52,7 +52,7 @@ class LeaseTest {
                 "send n3 AppendEntries term=2 prev=2/1 commit=1 round=" + number + " heldByAll=1");
     }
 
-    /** n1 follows n2, which leads in term 2, and has answered it just now. */
+    /** n1 follows n2, which leads in term 2, and has responded to it just now. */
     private static Servers follower() {
         var n1 = Servers.with(LEASES, 2, 2);
         n1.passes(300); // until no promise from before its start binds it
@@ -82,7 +82,7 @@ class LeaseTest {
         assertEquals(round(2), leader().reads(1));
     }
 
-    /** "start + electionTimeout / clockDriftBound": from when the round began, not its answer. */
+    /** "start + electionTimeout / clockDriftBound": from when the round began, not its response. */
     @Test
     void aPromiseCountsFromWhenTheRoundBeganAndNineTenthsOfIt() {
         var n1 = leader();
@@ -96,7 +96,7 @@ class LeaseTest {
         assertEquals(round(4), n1.reads(3));
     }
 
-    /** What a follower does not say, nobody counts on: its clock or setting may be another. */
+    /** The leader counts on no more than its own timeout: a follower's clock or setting may differ. */
     @Test
     void aLongerPromiseThanTheLeadersOwnTimeoutIsWorthNoMore() {
         var n1 = leader();
@@ -107,7 +107,7 @@ class LeaseTest {
         assertEquals(round(3), n1.reads(2));
     }
 
-    /** A repeated or late answer takes back nothing that a later one promised, and adds nothing. */
+    /** A repeated or late response takes back nothing that a later one promised, and adds nothing. */
     @Test
     void anAnswerToAnEarlierRoundChangesNoLease() {
         var n1 = leader();
@@ -130,7 +130,7 @@ class LeaseTest {
         assertEquals(List.of(), n1.reads(1));
     }
 
-    /** Thesis 3.10: the heir may be elected at any time from when it was told. */
+    /** Thesis 3.10: the transferee may be elected at any time from when it was told. */
     @Test
     void whoHandsOverServesNothingByItsLease() {
         var n1 = leader();
@@ -142,7 +142,7 @@ class LeaseTest {
         assertEquals(round(2), n1.reads(1));
     }
 
-    /** "even if the hand-over failed": the heir may have been told, and campaign late. */
+    /** "even if the transfer failed": the transferee may have been told, and campaign late. */
     @Test
     void aTermInWhichSomebodyWasToldToTakeOverHasNoLeaseAnyMore() {
         var n1 = leader();
@@ -179,7 +179,7 @@ class LeaseTest {
         assertEquals(GRANTED_VOTE, n1.receives(3, vote()));
     }
 
-    /** Pitfall 15: who starts anew does not know what it promised, and waits as if it had. */
+    /** Pitfall 15: a restarted server does not know what it promised, and waits as if it had. */
     @Test
     void aVoterKeepsAcrossARestartWhatItMayHavePromised() {
         var n1 = Servers.with(LEASES, 2, 2);
@@ -238,7 +238,7 @@ class LeaseTest {
         assertEquals(GRANTED_VOTE, n1.receives(3, new RequestVote(3, new LogId(2, 1), true)));
     }
 
-    /** Pitfall 83: what it promised itself passed while it stood still. */
+    /** Pitfall 83: what it promised itself passed while it was paused. */
     @Test
     void aLeaderThatWasPausedBeyondItsLeaseServesNothing() {
         var n1 = leader();

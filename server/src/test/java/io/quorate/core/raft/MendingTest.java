@@ -130,7 +130,7 @@ class MendingTest {
         assertEquals(Role.FOLLOWER, n1.status().role());
     }
 
-    /** A restart before it said that it is whole finds it as far as its log is. */
+    /** A restart before it said that it is repaired finds it as far as its log is. */
     @Test
     void aRestartGoesOnWhereItWas() {
         var early = restarted(new Promise(5, Optional.empty()), 1, 1, 4);

@@ -37,7 +37,7 @@ final class Properties {
 
     private final Members firstMembers;
 
-    /** What any server ever went by, also where its entry is in no log any more. */
+    /** Every membership that any server ever used, also where its entry is in no log any more. */
     private final List<InForce> inForce = new ArrayList<>();
 
     /** The highest index that any server held committed. */
@@ -139,7 +139,7 @@ final class Properties {
                 now.round() > before.round()
                         || (now.round() == before.round()
                                 && (before.node().isEmpty() || before.node().equals(now.node())));
-        // What was lost is kept by never giving a word in those rounds again.
+        // A lost promise is kept by never promising anything in those rounds again.
         if (server.isMending() && now.round() < before.round()) return;
         require(isKept, "%s breaks its promise %s with %s", server.id, before, now);
         promises.put(server.id, now);
@@ -229,7 +229,7 @@ final class Properties {
         Entry last = committed.getLast();
         var holders = new TreeSet<NodeId>();
         for (SimulatedServer server : servers) {
-            // Who has lost it elects nobody who lacks it, so it counts as held.
+            // A server that has lost it elects nobody who lacks it, so it counts as held.
             boolean holds = last.equals(server.durableLog().get(last.index()));
             if (holds || server.isMending()) holders.add(server.id);
         }

@@ -270,7 +270,7 @@ final class RandomCluster {
         return 2 * (others + 1) < servers.size();
     }
 
-    /** How often a server became whole again. */
+    /** How often a server was repaired. */
     int mended() {
         return mended;
     }
@@ -298,7 +298,7 @@ final class RandomCluster {
     private void read(SimulatedServer server) {
         if (!isRunning(server)) return;
         long floor = properties.committedIndex();
-        // The ticket's answer may come within the turn, so the floor is noted under the next one.
+        // The ticket's response may come within the turn, so the floor is noted under the next one.
         readFloors.put(server.id + "/" + server.nextReadTicket(), floor);
         int before = server.pendingWrites();
         server.read(nowNanos);
@@ -356,7 +356,7 @@ final class RandomCluster {
         Properties.require(readsAreAnswered(), "reads without an answer: %s", readFloors);
     }
 
-    /** Every read gets an answer, if only a refusal, an election timeout after the last pause. */
+    /** Every read gets a response, if only a refusal, an election timeout after the last pause. */
     private boolean readsAreAnswered() {
         long deadline = nowNanos + 3_000 * MILLISECOND;
         while (!readFloors.isEmpty() && nowNanos < deadline) next();

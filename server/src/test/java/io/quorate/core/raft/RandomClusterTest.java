@@ -26,7 +26,7 @@ class RandomClusterTest {
         for (long seed = 1; seed <= seeds; seed++) run(seed);
     }
 
-    /** The same, while members come and go and leaders hand over. */
+    /** The same, while members come and go and leaders transfer leadership. */
     @Test
     void changingServersKeepThePropertiesUnderFaultsAndRecover() {
         String only = System.getProperty("raft.seed");

@@ -61,7 +61,7 @@ class ReadTest {
         assertEquals(List.of("serve read 7 at 1"), n1.receives(2, echo(2, 1)));
     }
 
-    /** An older round's answer, or one of an earlier term, confirms nothing that came later. */
+    /** An older round's response, or one of an earlier term, confirms nothing that came later. */
     @Test
     void aReadNeverJoinsAnOlderRound() {
         var n1 = leader();
@@ -73,7 +73,7 @@ class ReadTest {
         assertEquals(List.of("serve read 2 at 1"), n1.receives(3, echo(2, 2)));
     }
 
-    /** A later round's answer confirms the earlier rounds as well. */
+    /** A later round's response confirms the earlier rounds as well. */
     @Test
     void aLaterRoundConfirmsTheEarlierOnes() {
         var n1 = leader();
@@ -82,7 +82,7 @@ class ReadTest {
         assertEquals(List.of("serve read 1 at 1", "serve read 2 at 1"), n1.receives(3, echo(2, 2)));
     }
 
-    /** One answer of five is no quorum; learners' answers never count. */
+    /** One response of five is no quorum; learners' responses never count. */
     @Test
     void aRoundNeedsAQuorumOfVoters() {
         var n1 = Servers.of(5, 1).elected5();
@@ -92,7 +92,7 @@ class ReadTest {
         assertEquals(List.of("serve read 1 at 1"), n1.receives(3, echo(2, 1)));
     }
 
-    /** A rejection is an answer of the term too: its sender follows nobody newer. */
+    /** A rejection is a response of the term too: its sender follows nobody newer. */
     @Test
     void aRejectionConfirmsARoundToo() {
         var n1 = leader();
@@ -103,7 +103,7 @@ class ReadTest {
     }
 
     /**
-     * Whoever sent it may lead again by now, in the term that the answer tells it, and after a
+     * Whoever sent it may lead again by now, in the term that the response tells it, and after a
      * restart it counts rounds anew: the echo would confirm rounds that it has yet to begin.
      */
     @Test
@@ -183,7 +183,7 @@ class ReadTest {
         return Long.parseLong(effects.getFirst().substring(prefix.length()));
     }
 
-    /** Each request has a context of its own: an older answer is never taken for a newer one's. */
+    /** Each request has a context of its own: an older response is never taken for a newer one's. */
     @Test
     void anAnswerToAnotherRequestServesNothing() {
         var n1 = Servers.follower(2);
@@ -197,7 +197,7 @@ class ReadTest {
         assertEquals(List.of(), n1.receives(3, new ReadIndexReply(2, first, true, 9)));
     }
 
-    /** A follower refuses what its leader cannot confirm, or does not answer in time. */
+    /** A follower refuses what its leader cannot confirm, or does not respond in time. */
     @Test
     void aFollowerRefusesWhatIsNotConfirmed() {
         var n1 = Servers.follower(2);
@@ -225,7 +225,7 @@ class ReadTest {
                 n1.receives(3, append(3, 0, 0, 0)));
     }
 
-    /** Who does not lead confirms nothing. */
+    /** A server that does not lead confirms nothing. */
     @Test
     void onlyALeaderConfirmsAnIndexForOthers() {
         assertEquals(
@@ -241,7 +241,7 @@ class ReadTest {
                 n1.receives(2, new ReadIndex(1, 9)));
     }
 
-    /** A round asks who leads, not what is durable: its answer does not wait for the disk. */
+    /** A round asks who leads, not what is durable: its response does not wait for the disk. */
     @Test
     void aFollowerAnswersARoundBeforeItsDiskDoes() {
         var n1 = Servers.follower(2, 1);
@@ -255,7 +255,7 @@ class ReadTest {
                 n1.receives(2, message));
     }
 
-    /** In a term that is not durable yet nothing is answered before the disk does. */
+    /** In a term that is not durable yet no response is sent before the fsync. */
     @Test
     void aFollowerAnswersNothingInATermThatIsNotDurable() {
         var n1 = Servers.follower(1);

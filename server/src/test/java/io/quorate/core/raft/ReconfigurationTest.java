@@ -251,7 +251,7 @@ class ReconfigurationTest {
         assertEquals(1, n1.status().round());
     }
 
-    /** Whoever leads next knows them too: they stand in the log, in an entry of their own. */
+    /** Whoever leads next knows them too: they are in the log, in an entry of their own. */
     @Test
     void aLeaderRecordsByWhichDataDirectoryEachMemberIsKnown() {
         var n1 = Servers.leader(2);

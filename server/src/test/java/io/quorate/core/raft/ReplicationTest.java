@@ -88,7 +88,7 @@ class ReplicationTest {
         assertTrue(n1.receives(2, matched(5, 3)).contains("apply [1/1:c1 1/2:c2 5/3]"));
     }
 
-    /** An answer of an earlier leadership of the same server counts for nothing. */
+    /** A response of an earlier leadership of the same server counts for nothing. */
     @Test
     void anAnswerOfAnEarlierTermCountsForNothing() {
         var n1 = Servers.leader(5, 1, 1);
@@ -126,7 +126,7 @@ class ReplicationTest {
         assertEquals(List.of(), n1.receives(2, rejected(7, 5, 2, 5)));
     }
 
-    /** A window bounds what is on its way; an answer opens it again. */
+    /** A window bounds what is in flight; a response opens it again. */
     @Test
     void aWindowOfMessagesBoundsWhatIsOnItsWay() {
         var n1 = Servers.with(small(), 1).elected();
@@ -139,7 +139,7 @@ class ReplicationTest {
                 n1.receives(2, matched(2, 2)));
     }
 
-    /** The same in bytes, however few the messages are; one may always be on its way. */
+    /** The same in bytes, however few the messages are; one may always be in flight. */
     @Test
     void aWindowOfBytesBoundsWhatIsOnItsWay() {
         var n1 = Servers.with(small(64, 1), 1).elected();
@@ -152,7 +152,7 @@ class ReplicationTest {
                 n1.receives(2, matched(2, 2)));
     }
 
-    /** One entry a message, two messages on their way, little of anything else. */
+    /** One entry a message, two messages in flight, little of anything else. */
     static RaftConfig small() {
         return small(2, RaftConfig.defaults().bounds().inflightBytesMax());
     }

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * One server, n1, as tests of a rule need it: brought into a state, then asked what it does. Each
+ * A test fixture for one Raft server, n1: a test brings it into a state, and then checks its effects. Each
  * input is a turn of its own; the effects come back whole, as {@link Rendering} writes them.
  */
 final class Servers {
@@ -198,7 +198,7 @@ final class Servers {
                         .toArray(Input[]::new));
     }
 
-    /** The disk answers for everything that was handed to it. */
+    /** Everything that was submitted to the disk becomes durable. */
     List<String> persisted() {
         return persisted(lastTicket);
     }
@@ -279,7 +279,7 @@ final class Servers {
         return run(new Input.SnapshotInstalled(new LogId(term, index), members));
     }
 
-    /** A node says by which data directory it is known. */
+    /** A node reports its incarnation. */
     List<String> meets(int node, long incarnation) {
         return run(new Input.Met(n(node), incarnation));
     }

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A driver of one engine in memory: a disk that forgets what it was not asked to keep, a state
- * machine that remembers what it applied. Whoever owns it decides when the disk answers, and where
+ * A driver of one engine in memory: a disk that loses what was not synced, a state
+ * machine that remembers what it applied. Whoever owns it decides when a write becomes durable, and where
  * messages go.
  */
 final class SimulatedServer {
@@ -158,7 +158,7 @@ final class SimulatedServer {
         durablyApplied = applied.isEmpty() ? LogId.NONE : applied.getLast().id();
     }
 
-    /** The disk of a server that is down loses what it wrote last, and tells so. */
+    /** The disk of a server that is down loses what it wrote last, and reports the hole. */
     void loseRecords() {
         long round = hole.map(Hole::round).orElse(0L);
         hole = Optional.of(new Hole(Math.max(round, durablePromise.round())));
@@ -178,7 +178,7 @@ final class SimulatedServer {
         for (Input input : inputs) stepAndDo(input);
         while (!owed.isEmpty()) stepAndDo(owed.removeFirst());
         stepAndDo(new Input.TurnEnds());
-        // What the turn's end asked for is answered in a turn of its own.
+        // What the turn's end asked for gets its response in a turn of its own.
         if (!owed.isEmpty()) turn(now);
     }
 
@@ -203,7 +203,7 @@ final class SimulatedServer {
         return nextRequest++;
     }
 
-    /** The disk answers for the oldest write that it owes. */
+    /** The oldest pending write becomes durable. */
     void persistNext(long now) {
         PendingWrite write = pendingWrites.removeFirst();
         if (writes++ % WRITES_LOST == 0) {

@@ -57,7 +57,7 @@ class SnapshotTest {
         assertTrue(sent.contains("send n3 AppendEntries term=2 prev=0/0 commit=4"), sent::toString);
     }
 
-    /** What the receiver has is what it says itself: matchIndex waits for its answer. */
+    /** What the receiver has is what it says itself: matchIndex waits for its response. */
     @Test
     void afterItsSnapshotAFollowerIsAskedWhetherItAgreesThere() {
         var n1 = leaderOfAGoneLog();
@@ -84,7 +84,7 @@ class SnapshotTest {
         assertTrue(n1.ticks(110).contains("fetch #2 1..4"));
     }
 
-    /** The word that it ended may be lost: what the follower matches tells it as well. */
+    /** The notice of its end may be lost, but the follower's match index shows it too. */
     @Test
     void aFollowerThatMatchesMoreThanBeforeNeedsNoSnapshotAnyMore() {
         var n1 = leaderOfAGoneLog();
@@ -212,7 +212,7 @@ class SnapshotTest {
         assertEquals(9, n1.status().commitIndex());
     }
 
-    /** Pitfall 54: entries behind another one than the snapshot's last must not come back. */
+    /** Pitfall 54: entries after another one than the snapshot's last must not come back. */
     @Test
     void aRestartDiscardsATailThatDoesNotFollowTheStateMachine() {
         var recovered =

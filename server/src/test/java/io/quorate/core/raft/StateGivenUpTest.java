@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** A server whose state machine is given up until a snapshot replaces it. */
+/** A server whose state machine is discarded until a snapshot replaces it. */
 class StateGivenUpTest {
 
     /** Entries here have three bytes of payload or fewer: after one no more would be taken. */

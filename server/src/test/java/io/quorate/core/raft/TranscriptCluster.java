@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 /**
  * A cluster that does what a transcript says, and writes down everything that can be seen of it.
  * The commands are described in {@code transcripts/README.md}. Nothing moves by itself: messages
- * wait to be delivered, disks to answer, time to pass.
+ * wait to be delivered, disks to sync, time to pass.
  */
 final class TranscriptCluster {
 
@@ -169,7 +169,7 @@ final class TranscriptCluster {
         }
     }
 
-    /** {@code run 500ms}: time passes for all, messages arrive and disks answer all the while. */
+    /** {@code run 500ms}: time passes for all, messages arrive and disks sync all the while. */
     private void run(String duration) {
         long end = nowNanos + Long.parseLong(duration.replace("ms", "")) * MILLISECOND;
         while (nowNanos < end) {
@@ -204,7 +204,7 @@ final class TranscriptCluster {
         transit.addAll(transit.stream().filter(message -> message.isOn(link)).toList());
     }
 
-    /** Messages arrive and disks answer until nothing moves any more; no time passes. */
+    /** Messages arrive and disks sync until nothing moves any more; no time passes. */
     private void settle() {
         boolean moves = true;
         while (moves) {

@@ -63,7 +63,7 @@ class TransferTest {
         assertTrue(n1.applied(2).contains(TOLD));
     }
 
-    /** The disk of a leader that hands over may be full. */
+    /** The disk of a leader that transfers leadership may be full. */
     @Test
     void theHeirIsToldAlsoIfThisDiskTakesNothing() {
         var n1 = leader();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** When a server asks for a tick. Leaders here are elected at 601 ms, and beat every 50 ms. */
+/** When a server asks for a tick. Leaders here are elected at 601 ms, and send heartbeats every 50 ms. */
 final class WakeTest {
 
     private static Servers idleLeader() {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Entries of a few bytes may end, read and answer megabytes: a batch takes only so many. */
+/** Entries of a few bytes may delete, read and return megabytes, so a batch takes a limited number of them. */
 class BatchWorkTest {
 
     private static final int KEYS = 24;

@@ -52,7 +52,7 @@ class ClientTableTest {
         assertEquals(1, machine.revision());
     }
 
-    /** What it came to is what it came to then, whatever the keys are now. */
+    /** A duplicate gets the original outcome, whatever the keys are now. */
     @Test
     void answersAgainWithEverythingThatWasAnswered() {
         long client = register(Order.ANY);
@@ -139,7 +139,7 @@ class ClientTableTest {
                 apply(new Command.Once(client, next, 2, CommandCodec.encode(put("a", "1")))));
     }
 
-    /** A client may number its changes by a clock: what that costs is what the table holds. */
+    /** A client may number its changes by a clock: the cost depends only on what the table holds. */
     @Test
     void takesSequencesThatJumpAsFarAsTheyCan() {
         long client = register(Order.ANY);

@@ -43,7 +43,7 @@ class DigestTest {
         assertEquals("0000000000000007ffffffffffffffff", low.toString());
     }
 
-    /** Whatever entries do, in whatever batches: what is kept is what the rows come to. */
+    /** For any entries in any batches, the incremental digest equals that of the rows. */
     @Test
     void keepsWhatTheRowsComeTo() {
         for (long seed = 0; seed < HISTORIES; seed++) {
@@ -88,7 +88,7 @@ class DigestTest {
         return MembersCodec.encode(Members.withoutAddresses(List.of(id), List.of()));
     }
 
-    /** Among few ids, so that most of what they say concerns something that is there. */
+    /** Among few ids, so that most commands concern something that exists. */
     private static Command any(SplittableRandom random, RandomCommands commands) {
         long lease = 1L + random.nextInt(4);
         long client = 1L + random.nextInt(20);

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
-/** What a cluster does with leases from its version 2 on. */
+/** Lease expiry from cluster version 2 on. */
 @Tag("slow")
 class DueLeasesTest {
 
@@ -88,7 +88,7 @@ class DueLeasesTest {
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
     }
 
-    /** Somebody waits for the lock; nobody does for what a cache forgets. */
+    /** Somebody waits for a lock, but nobody waits for a cached key to expire. */
     @Test
     void thatHoldALockDoNotWaitForTheOthers() {
         apply(IntStream.range(0, Limits.DUE_KEYS_MAX).mapToObj(i -> put("k" + i, TTL)).toList());
@@ -137,7 +137,7 @@ class DueLeasesTest {
         assertTrue(machine.get(1, Bytes.utf8("k1")).isEmpty());
     }
 
-    /** The lease that goes leaves room for the one that comes; before, both counted. */
+    /** The old lease frees its place for the new one. In version 1 both counted. */
     @Test
     void ofAKeyThatIsPutAgainLeaveRoomForItsNext() {
         apply(put("a", TTL));

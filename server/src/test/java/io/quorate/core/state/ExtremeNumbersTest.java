@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Whatever may be proposed can be applied, at the cost of what it holds: commands of every kind
- * with the numbers at which kinds of numbers end.
+ * Everything that may be proposed can be applied, at a cost that depends on its size. The test uses commands of every kind with numbers at the ends of their ranges.
  */
 class ExtremeNumbersTest {
 

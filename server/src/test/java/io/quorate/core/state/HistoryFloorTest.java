@@ -182,7 +182,7 @@ class HistoryFloorTest {
         }
     }
 
-    /** Of the revision of a compaction a watch is still shown all: what it ended, too. */
+    /** A watch still gets all changes of the compacted revision, with their previous versions. */
     @Test
     void theChangesOfTheFloorAreShownWhole() {
         puts(20);
@@ -205,7 +205,7 @@ class HistoryFloorTest {
         for (int i = 0; i < count; i++) apply(put());
     }
 
-    /** The time of the log comes to this, and what is older than a day is given up. */
+    /** Advances the log time to this, and compacts what is older than a day. */
     private void at(long nanos) {
         apply(new Command.Clock(nanos), new Command.CompactOlder(24 * HOUR));
     }

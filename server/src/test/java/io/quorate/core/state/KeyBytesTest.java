@@ -47,7 +47,7 @@ class KeyBytesTest {
                 apply(CommandCodec.byRulesOf(2, delete(0, KEYS - 1))));
     }
 
-    /** A log may have such an entry from before: it goes on meaning the same. */
+    /** An old log may have such an entry, and its meaning must not change. */
     @Test
     void areNotBoundedByTheOldRules() {
         assertEquals(new Outcome.Deleted(KEYS + 1, KEYS), apply(delete(0, KEYS)));

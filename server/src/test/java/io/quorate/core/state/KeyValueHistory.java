@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 /**
  * One random history, drawn from a seed: batches of puts, deletes and no-ops, flushes, stalls, and
  * crashes that lose what was not flushed and apply it again; beside a model, which must agree with
- * every answer.
+ * every result.
  */
 final class KeyValueHistory {
 
@@ -97,7 +97,7 @@ final class KeyValueHistory {
         compareRows();
     }
 
-    /** Removes some pages of what is given up, from the beginning on. */
+    /** Purges some pages of compacted history, from the beginning on. */
     private void forget(int pagesMax) {
         ChangeId from = ChangeId.first(0);
         for (int pages = 0; pages < pagesMax; pages++) {
@@ -246,7 +246,7 @@ final class KeyValueHistory {
         }
     }
 
-    /** What is counted with every change is what there is. */
+    /** Checks that the counted usage equals the real one. */
     private void compareUsage(int keyspace) {
         long bytes = 0;
         List<KeyVersion> all =
@@ -318,7 +318,7 @@ final class KeyValueHistory {
         assertEquals(expected, found);
     }
 
-    /** All that is given up is gone, and no way leads there. */
+    /** Checks that all compacted history is gone, and that no index row points to it. */
     private void compareRows() {
         long floor = machine.compactedRevision();
         scan(

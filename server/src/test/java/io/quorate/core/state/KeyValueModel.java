@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The key-value state as dumb as can be: a whole map for each revision. */
+/** The simplest possible model of the key-value state: a whole map for each revision. */
 final class KeyValueModel {
 
     /** Where a key is. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A client as the rows of a state tell of it.
+ * A registered client, as read from the rows of a store.
  *
  * @param kept the sequences whose outcomes are kept, ascending
  */

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A lease as the rows of a state tell of it.
+ * A lease, as read from the rows of a store.
  *
  * @param keys what is attached to it, ascending
  */

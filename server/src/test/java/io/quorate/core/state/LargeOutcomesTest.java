@@ -51,7 +51,7 @@ class LargeOutcomesTest {
         }
     }
 
-    /** A log may have such an entry from before: it goes on meaning the same. */
+    /** An old log may have such an entry, and its meaning must not change. */
     @Test
     void areAllRemovedByTheOldRules() {
         apply(new Command.Clock(TTL));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** What a state machine knows of comparisons, over its restarts and those that a store refuses. */
+/** The record of corruption checks, across restarts and batches that the store refuses. */
 class LastComparisonTest {
 
     private static final Said ONE = new Said.Comes(5, new Digest(1, 1));

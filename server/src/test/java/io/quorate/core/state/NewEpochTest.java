@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster that was saved goes on; what another makes of the saved state is nobody's already. */
+/** The old cluster continues after a backup. A restored cluster must not reuse its numbers. */
 class NewEpochTest {
 
     private static final long CLUSTER = 2;

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Long histories of few keys, since a way into the past comes at every sixteenth version only. */
+/** Long histories of few keys, since only every sixteenth version has an index row. */
 class PastTest {
 
     private static final int ENTRIES = 400;

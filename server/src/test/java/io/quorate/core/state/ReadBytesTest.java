@@ -57,7 +57,7 @@ class ReadBytesTest {
                 byNewerRules(new Command.Txn(all.subList(1, KEYS), List.of(), List.of())));
     }
 
-    /** A log may have such an entry from before: it goes on meaning the same. */
+    /** An old log may have such an entry, and its meaning must not change. */
     @Test
     void areNotBoundedByTheOldRules() {
         assertEquals(found(KEYS), apply(CommandCodec.encode(count(key(KEYS)))));

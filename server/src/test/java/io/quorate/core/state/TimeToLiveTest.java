@@ -169,7 +169,7 @@ class TimeToLiveTest {
         assertEquals(List.of("a"), keys());
     }
 
-    /** What ended the node would end it again at each start, before another's state can come. */
+    /** If this halted the node, it would do so at each start, before a snapshot could repair it. */
     @Test
     void endsNoNodeWhoseStateLostWhatIsAttached() {
         apply(put("a", TTL));

@@ -38,7 +38,7 @@ public final class MemoryStore implements Store {
         return families;
     }
 
-    /** Forgets what was not flushed, as a crash does. */
+    /** Loses what was not flushed, as a crash does. */
     public void crash() {
         rows = durable;
         shared = true;
@@ -59,7 +59,7 @@ public final class MemoryStore implements Store {
         unshare();
     }
 
-    /** A row is not what was written, in memory and where it is durable. */
+    /** Corrupts a row, in memory and in the durable copy. */
     public void rot(Family family, Bytes key, Bytes value) {
         unshare();
         Map<Family, NavigableMap<Bytes, Bytes>> kept = empty();
@@ -278,7 +278,7 @@ public final class MemoryStore implements Store {
             at = Optional.ofNullable(range.ceilingEntry(key));
         }
 
-        /** As if each step had been dear, so that whoever learns from that does so everywhere. */
+        /** Pretends that each step skipped many tombstones, so that tests exercise the cache of empty ranges. */
         @Override
         public long passed() {
             return passed;

@@ -120,7 +120,7 @@ final class Gossipers {
         at(now + random.nextLong(PERIOD), () -> all[member].take(new SwimInput.Peers(others)));
     }
 
-    /** Gives each member the answers that it gets when its links open. They show that UDP works. */
+    /** Gives each member the acks that it gets when its links open. They show that UDP works. */
     void link() {
         for (Gossiper each : all) {
             NodeId self = ids.get(each.number);

@@ -114,7 +114,7 @@ final class SwimTest {
                 fromB(Kind.ACK, new Probe(A, B, 0), News.alive(B, 1)));
     }
 
-    /** The pause begins during the last call, or before it. */
+    /** The pause begins during the final ping, or before it. */
     @ParameterizedTest
     @ValueSource(ints = {2_000, 6_750})
     void noSuspicionRunsOutInAPause(int millis) {

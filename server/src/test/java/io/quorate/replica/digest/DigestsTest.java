@@ -29,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One follower of three, n1, of whom n2 leads. */
+/** The follower n1 in a group of three that n2 leads. */
 class DigestsTest {
 
     private static final NodeId SELF = new NodeId("n1");
@@ -65,7 +65,7 @@ class DigestsTest {
                 new Telling());
     }
 
-    /** He was damaged, and has got a state that ends behind what he said so of. */
+    /** It was corrupt, and has received a state that is newer than its report. */
     @Test
     void reportsOfAStateThatIsReplacedCondemnNobody() {
         var another = new MemoryStore();
@@ -81,7 +81,7 @@ class DigestsTest {
         assertFalse(digests.isSound(), "it is of this state");
     }
 
-    /** It would wait for the state of that old majority, which may be damaged by now. */
+    /** It would wait for the state of that old majority, which may be corrupt by now. */
     @Test
     void aRestartRemembersWhichReportsAreOfAnEarlierState() {
         state.apply(List.of(Entry.command(1, 1, putting(1))));
@@ -106,7 +106,7 @@ class DigestsTest {
         assertEquals(List.of(), askedForState, "no majority is known");
     }
 
-    /** The damage may have been in memory, and so have ended with the process. */
+    /** The corruption may have been in memory, and so have ended with the process. */
     @Test
     void aSoundScrubEndsTheDoubtThatARestartLeft() {
         state.apply(List.of(Entry.command(1, 1, putting(1))));
@@ -161,7 +161,7 @@ class DigestsTest {
                 new Command.Put(1, Bytes.utf8("k"), Bytes.utf8(Long.toString(value))));
     }
 
-    /** The next entry says that the follower was damaged as an earlier one left it. */
+    /** The next entry says that the follower was corrupt as an earlier one left it. */
     private void compare(long reported) {
         compare(reported, new Said.Silent());
     }

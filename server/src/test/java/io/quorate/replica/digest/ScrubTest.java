@@ -75,7 +75,7 @@ class ScrubTest {
         assertEquals(1, asked.size());
     }
 
-    /** A row is read whole, however much larger it is than a piece of work. */
+    /** A row is read whole, however much larger it is than a step. */
     @Test
     void readsLargeRowsNoFasterThanSmallOnes() {
         var state = new KeyValueMachine(new MemoryStore());

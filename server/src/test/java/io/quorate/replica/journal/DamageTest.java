@@ -25,9 +25,7 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * A journal of one entry a batch over several segments, and every kind of damage to it. What is
- * found is all, or all but a torn tail, or what stands before a hole that is known as one, or
- * nothing is believed and nothing is changed.
+ * A journal of one entry a batch over several segments, and every kind of corruption of it. Recovery finds all entries, or all but a torn tail, or those before a hole that it reports. Otherwise it refuses the journal and changes nothing.
  */
 class DamageTest {
 
@@ -268,7 +266,7 @@ class DamageTest {
         }
     }
 
-    /** Several damages at once may pass for a longer torn tail, and never for another entry. */
+    /** Several corruptions at once may pass for a longer torn tail, and never for another entry. */
     @Test
     void noDamageEverMakesAWrongEntry() throws Exception {
         int known = 0;

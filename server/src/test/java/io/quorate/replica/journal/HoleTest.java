@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Batches that are lost before sound ones: where the logs stand then, and how they go on. */
+/** Batches that are lost before intact ones: where the logs end then, and how they continue. */
 class HoleTest {
 
     private static final GroupId G1 = new GroupId(1);
@@ -275,7 +275,7 @@ class HoleTest {
         }
     }
 
-    /** Damages the batch of the first segment that the record of this place was written in. */
+    /** Corrupts the batch of the first segment that the record of this place was written in. */
     private void lose(int record) throws Exception {
         // The segment opens with a batch of its own, and a new journal is written to at once.
         loseIn(disk.list().getFirst().name(), record + 2);

@@ -172,7 +172,7 @@ class JournalTest {
         }
     }
 
-    /** A member whose state machine takes nothing goes on for as long as its disk has room. */
+    /** A member whose state machine takes nothing goes on for as long as its disk has space. */
     @Test
     void bringsOfALongLogWhatFindsRoomInMemory() throws Exception {
         var limits = new JournalLimits(16 << 20, 4 << 20);

@@ -177,7 +177,7 @@ class JournalWorkTest {
         assertEquals(1, ahead.wanted, "it has one");
     }
 
-    /** Without room what waits is staged again later, fetches and releases go on meanwhile. */
+    /** Without space what waits is staged again later, fetches and releases go on meanwhile. */
     @Test
     void withoutRoomABatchWaitsAndIsStagedAgain() throws Exception {
         work.lookAhead();

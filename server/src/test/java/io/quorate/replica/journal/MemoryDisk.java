@@ -11,8 +11,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A disk in memory that can lose power. It knows, for each file, which sectors were written and not
- * forced, and which changes of the directory were not; a power cut keeps of them what it is told
+ * A disk in memory that can lose power. It knows, for each file, which sectors were written and not synced, and which changes of the directory were not; a power cut keeps of them what it is told
  * to. Every operation that changes something is counted, and the power can go at any of them.
  */
 public final class MemoryDisk implements Disk {
@@ -20,7 +19,7 @@ public final class MemoryDisk implements Disk {
     /** What a sector holds: each is after a power cut as it was before a write, or after it. */
     public static final int SECTOR_BYTES = 512;
 
-    /** What a power cut keeps of what was not forced. */
+    /** What a power cut keeps of what was not synced. */
     public enum Kept {
         NOTHING,
         EVERYTHING,
@@ -29,7 +28,7 @@ public final class MemoryDisk implements Disk {
         TORN_LAST_WRITE
     }
 
-    /** The power went. */
+    /** The power was cut. */
     public static final class PowerCut extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -95,7 +94,7 @@ public final class MemoryDisk implements Disk {
         cutAt = operation;
     }
 
-    /** The force that is the operation of this number, or the first one after it, fails. */
+    /** The fsync that is the operation of this number, or the first one after it, fails. */
     public void failForceFrom(long operation) {
         failForceAt = operation;
     }
@@ -104,7 +103,7 @@ public final class MemoryDisk implements Disk {
         failWriteAt = operation;
     }
 
-    /** The bytes of all files that there is room for. */
+    /** The bytes of all files that there is space for. */
     public void capacity(long bytes) {
         capacity = bytes;
     }
@@ -126,7 +125,7 @@ public final class MemoryDisk implements Disk {
         epoch++;
     }
 
-    /** The process ends: files are not open any more; what was not forced stays, and stays so. */
+    /** The process ends: files are not open any more; what was not synced stays, and stays so. */
     public void endProcess() {
         cutAt = Long.MAX_VALUE;
         failForceAt = Long.MAX_VALUE;
@@ -248,7 +247,7 @@ public final class MemoryDisk implements Disk {
         return random.nextLong();
     }
 
-    /** The bytes of a file, to be damaged by a test: what is changed here is durable. */
+    /** The bytes of a file, to be corrupt by a test: what is changed here is durable. */
     public byte[] platter(String name) throws IOException {
         return contents(name).now;
     }

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * The power goes at every operation of a workload, and again at every operation of the recovery; of
- * what was not forced all, nothing, some sectors or a torn write is kept. Nothing that was
+ * what was not synced all, nothing, some sectors or a torn write is kept. Nothing that was
  * acknowledged may be lost, nothing that was truncated may come back.
  */
 @Tag("slow")

@@ -25,7 +25,7 @@ final class DiskWatchdogTest {
     private final Durability journal = residents.watched(new PassPosts(_ -> {}, () -> false));
     private final List<String> heard = moveIn(GroupId.FIRST);
 
-    /** Returns what the new resident hears of the disk, and when. */
+    /** Returns the disk notifications that the new replica gets, and when. */
     private List<String> moveIn(GroupId group) {
         var stalls = new ArrayList<String>();
         residents.moveIn(

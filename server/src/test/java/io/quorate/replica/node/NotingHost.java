@@ -6,7 +6,7 @@ import io.quorate.core.directory.Directory;
 import java.util.List;
 import java.util.Map;
 
-/** A node that notes the editions that it should follow, and opens nothing. */
+/** A node that records the directory versions that it should follow, and opens nothing. */
 record NotingHost(List<Long> followed, Map<NodeId, String> toldZones) implements Steward.Host {
 
     @Override

@@ -77,7 +77,7 @@ final class PassPostsTest {
         assertEquals(List.of(releasesOf(1, 2, 3)), handedOver);
     }
 
-    /** The journal is told to forget a group right after its last turn. */
+    /** The journal is told to remove a group right after its last turn. */
     @Test
     void afterAPassThatRanOutOfTimeNothingIsHeldBack() {
         turnNanos = 3_000_000;

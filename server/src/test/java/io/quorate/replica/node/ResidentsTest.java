@@ -33,7 +33,7 @@ final class ResidentsTest {
     private final Sleeper first = moveIn(GroupId.FIRST, 100);
     private final Sleeper second = moveIn(SECOND, 30);
 
-    /** Notes its turns, answers no request, and sleeps for a fixed time. */
+    /** Records its turns, responds to no request, and sleeps for a fixed time. */
     private final class Sleeper implements Resident {
         private final GroupId group;
         private final long sleepNanos;

@@ -43,7 +43,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 
-/** The steward of n1, of three members. The test says where each engine stands. */
+/** The reconciler of n1, one of three members. The test sets each engine's status. */
 final class StewardTest {
 
     private static final NodeId N1 = new NodeId("n1");
@@ -60,7 +60,7 @@ final class StewardTest {
     private Steward steward = steward(Directory.EMPTY);
     private final Group first = new Group(GroupId.FIRST, new MemoryStore());
 
-    /** Hands over at once, and applies what it is asked to write. */
+    /** Transfers leadership at once, and applies what it is asked to write. */
     private final class Group implements Engine, Resident {
         private final GroupId id;
         private final KeyValueMachine state;

@@ -35,10 +35,10 @@ final class CausalOracle implements RingWatcher {
 
     final List<TrueWrite> writes = new ArrayList<>();
 
-    /** The writes that a forced write supersedes. */
+    /** The writes that a synced write supersedes. */
     final BitSet superseded = new BitSet();
 
-    /** A damaged replica forgets what its writes superseded, so stale siblings may show. */
+    /** A corrupt replica forgets what its writes superseded, so stale siblings may show. */
     boolean hasRot;
 
     /** A replica that does not know of its loss gives stale answers. */
@@ -47,7 +47,7 @@ final class CausalOracle implements RingWatcher {
     /** A node has crashed with a write that it had sent early, and that no disk had yet. */
     boolean hasLostEarlyWrite;
 
-    /** The longest time of a letter in the network, if there is one. */
+    /** The longest time of a message in the network, if there is one. */
     long delayMillisMax = Long.MAX_VALUE;
 
     /** The highest rate of a node's clock; infinite if clocks jump. */
@@ -111,7 +111,7 @@ final class CausalOracle implements RingWatcher {
         return writes.getLast();
     }
 
-    /** The numbers of siblings, which must be forced writes. */
+    /** The numbers of siblings, which must be synced writes. */
     BitSet numbers(List<Sibling> siblings) {
         var numbers = new BitSet();
         for (Sibling sibling : siblings) {
@@ -214,7 +214,7 @@ final class CausalOracle implements RingWatcher {
         }
     }
 
-    /** An unforced write may leave only when it has waited for the disk in vain. */
+    /** An unsynced write may leave only when it has waited for the disk in vain. */
     private void requireForcedOrOverdue(Row row) {
         for (Sibling sibling : row.siblings()) {
             TrueWrite write = byDot.get(sibling.dot());
@@ -301,7 +301,7 @@ final class CausalOracle implements RingWatcher {
         }
     }
 
-    /** Whether a replica's store has ever shown a write's effect. It shows only what is forced. */
+    /** Whether a replica's store has ever shown a write's effect. It shows only what is synced. */
     boolean hasForced(RingMember replica, TrueWrite write) {
         return write.shownBy.contains(replica)
                 || write.isIn(replica.clock().seen())

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** When a replica may close the gaps of its past lives, and when a leaver may go. */
+/** When a replica may close the gaps of its past incarnations, and when a leaver may go. */
 class GapGuardsTest extends ScriptedScene {
 
     private static final Report CALM = report(Condition.SERVING, Dots.NONE);

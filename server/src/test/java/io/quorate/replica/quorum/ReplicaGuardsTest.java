@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a member does not do while it is outside, joining, damaged or full. */
+/** What a member does not do while it is outside, joining, corrupt or full. */
 class ReplicaGuardsTest extends ScriptedScene {
 
     private static final Message WALK = new Message.Walk(1, Bytes.utf8("a"));

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  *   quorum.firstSeed  1 if nothing is said
  *   quorum.seeds      50,000 if nothing is said
  *   quorum.progress   a file with the first seed that has not passed; a run goes on from there
- *   quorum.trace      true: prints every letter, reply, fault and store
+ *   quorum.trace      true: prints every message, reply, fault and store
  * </pre>
  */
 final class RingCampaign {

@@ -41,7 +41,7 @@ final class RingCluster extends RingView<RingNode> {
     int forceMillis = 1;
     boolean hasDirectory = true;
 
-    /** Of all letters and their times. */
+    /** Of all messages and their times. */
     long hash;
 
     /** The first nodes are the replicas. */
@@ -58,7 +58,7 @@ final class RingCluster extends RingView<RingNode> {
         nodes.forEach(RingNode::start);
     }
 
-    /** Each letter goes through its codec, and may overtake others. */
+    /** Each message goes through its codec, and may overtake others. */
     void send(RingNode from, RingNode to, Letter letter) {
         watcher.sent(from, letter.message());
         if (loss.loses(from, to, letter.message())) return;

@@ -19,7 +19,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a node has after a crash: the forced entries of its journal, and its flushed store. */
+/** What a node has after a crash: the synced entries of its journal, and its flushed store. */
 final class RingDisk {
 
     final MemoryStore store;
@@ -78,7 +78,7 @@ final class RingDisk {
         hasHole = true;
     }
 
-    /** Loses the newest entry, as a crash before its force does. */
+    /** Loses the newest entry, as a crash before its fsync does. */
     void unforceLast() {
         journal.remove(lastIndex--);
     }
@@ -95,7 +95,7 @@ final class RingDisk {
         return from > to ? List.of() : List.copyOf(journal.subMap(from, true, to, true).values());
     }
 
-    /** With only so many entries loaded, so that the resident must fetch the others. */
+    /** With only so many entries loaded, so that the replica must fetch the others. */
     Recovered recovered(int loaded) {
         LogId base = RingStore.applied(store);
         long skipped = Math.max(base.index(), lastIndex - loaded);

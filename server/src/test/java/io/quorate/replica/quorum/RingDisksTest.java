@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Disks that are wiped, old, torn, rotten, full or slow. */
+/** Disks that are wiped, old, torn, corrupt, full or slow. */
 class RingDisksTest extends RingScene {
 
     @Test

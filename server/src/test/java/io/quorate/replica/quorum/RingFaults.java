@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Harms a cluster with a random selection of faults until it is healed. */
+/** Injects a random selection of faults into a cluster until it is healed. */
 final class RingFaults {
 
     enum Kind {

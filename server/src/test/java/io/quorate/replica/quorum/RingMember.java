@@ -77,7 +77,7 @@ public abstract class RingMember {
         return rows().ledger().orElseGet(() -> Ledger.first(view.ring, id)).clock();
     }
 
-    /** The stored row of a key, unless it is rotten. */
+    /** The stored row of a key, unless it is corrupt. */
     final Optional<Row> row(Bytes key) {
         try {
             return Optional.of(rows().row(key));

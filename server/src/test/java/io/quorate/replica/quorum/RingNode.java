@@ -22,7 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** One simulated machine, and what can befall it. */
+/** One simulated machine, and its faults. */
 final class RingNode extends RingMember {
 
     RingDisk disk = new RingDisk(new MemoryStore());
@@ -104,7 +104,7 @@ final class RingNode extends RingMember {
         post(new Arrival.JournalRoom(false));
     }
 
-    /** Ends everything that holds it up. */
+    /** Clears all faults that block it. */
     void mend() {
         isPaused = false;
         isJournalStalled = false;

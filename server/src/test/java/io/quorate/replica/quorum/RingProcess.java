@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 
-/** The real resident from one start to its crash. It gets turns only for mail and when it asks. */
+/** The real replica from one start to its crash. It gets turns only for mail and when it asks. */
 final class RingProcess implements Durability, Outbox {
 
     private static final int FETCHED_MAX = 20;
@@ -118,7 +118,7 @@ final class RingProcess implements Durability, Outbox {
         redo(persist, drafted).ifPresent(redo -> cluster.watcher.drafted(node, redo));
     }
 
-    /** The pieces of one redo may take several forces, so a crash can come between them. */
+    /** The fragments of one redo may take several fsyncs, so a crash can come between them. */
     private void force() {
         if (node.isJournalStalled) {
             within(50, this::force);

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 
-/** Three replicas, a, b and c, with R = W = 2, for tests that tell one story each. */
+/** Three replicas, a, b and c, with R = W = 2, for tests of one scenario each. */
 abstract class RingScene {
 
     static final Bytes CART = Bytes.utf8("cart");

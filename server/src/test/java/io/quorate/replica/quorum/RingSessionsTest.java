@@ -100,7 +100,7 @@ class RingSessionsTest extends RingScene {
         assertEquals(3, session.read().runCount());
     }
 
-    /** The cluster compares each letter with the size by which a link would count it. */
+    /** The cluster compares each message with the size by which a link would count it. */
     @Test
     void theAnswerToAForwardedWriteCountsItsSession() {
         begin(4, RingLimits.defaults());

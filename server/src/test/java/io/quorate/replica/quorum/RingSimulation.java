@@ -116,7 +116,7 @@ final class RingSimulation {
         time.pass(millis, () -> QuorumPromise.requireOfEveryRead(cluster, oracle));
     }
 
-    /** A rotten row that nobody reads would wait hours for its scrub. */
+    /** A corrupt row that nobody reads would wait hours for its scrub. */
     private void uncoverRot() {
         time.pass(CONVERGENCE_MILLIS);
         var alone = new Call.Terms(OptionalInt.of(1), 0, Session.NONE);

@@ -30,7 +30,7 @@ abstract class ScriptedScene extends RingScene {
     static final RingLimits SMALL_PAGES =
             new RingLimits(2, 1 << 20, 512, 1 << 20, 1 << 20, 1 << 20);
 
-    /** A write of b, in a life that is none of the past ones. */
+    /** A write of b, in an incarnation that is none of the past ones. */
     static final Dot DOT = Dot.first(1, Dot.LIVES - 2);
 
     static final Row MILK = row(DOT, 4);
@@ -66,7 +66,7 @@ abstract class ScriptedScene extends RingScene {
         return new Report(condition, seen, Dots.NONE, 0, true, Dots.NONE);
     }
 
-    /** The messages of one kind that leave soon after a letter. */
+    /** The messages of one kind that leave soon after a message. */
     <T extends Message> List<T> answers(
             Class<T> kind, RingNode from, RingNode to, Message message) {
         List<T> heard = overhear(kind);

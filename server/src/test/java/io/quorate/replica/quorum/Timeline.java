@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** The simulated time, its events, and all chance of one run. */
+/** The simulated time, its events, and all randomness of one run. */
 final class Timeline {
 
     private static final long NANOS_PER_MILLI = 1_000_000;

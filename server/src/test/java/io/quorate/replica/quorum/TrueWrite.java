@@ -24,7 +24,7 @@ final class TrueWrite {
     /** The writes of any key that its session has ordered before it. */
     final BitSet ordered = new BitSet();
 
-    /** Those that have forced it, each with the number of its losses before then. */
+    /** Those that have synced it, each with the number of its losses before then. */
     final Map<RingMember, Integer> keepers = new LinkedHashMap<>();
 
     final Set<RingMember> shownBy = new LinkedHashSet<>();
@@ -43,7 +43,7 @@ final class TrueWrite {
     /** Whether it left its coordinator, whose disk was slow, before any disk had it. */
     boolean isSentEarly;
 
-    /** Its coordinator, until that has forced it. */
+    /** Its coordinator, until that has synced it. */
     Optional<RingMember> unforcedAt = Optional.empty();
 
     /** The deletes of its key that its coordinator knew when it got its dot. */
@@ -80,7 +80,7 @@ final class TrueWrite {
         return isForced && dots.covers(dot.orElseThrow());
     }
 
-    /** Whether a disk that has forced it is unharmed. */
+    /** Whether a disk that has synced it is unharmed. */
     boolean isSafe() {
         return keepers.entrySet().stream()
                 .anyMatch(each -> each.getKey().losses == each.getValue());

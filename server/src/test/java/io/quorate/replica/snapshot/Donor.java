@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A state on a shelf, written to, and given to another shelf chunk by chunk. */
+/** A state that a test writes to, and sends to other state directories chunk by chunk. */
 final class Donor {
 
     private static final int CHUNK_BYTES = 1_500;
@@ -26,7 +26,7 @@ final class Donor {
         this.state = new KeyValueMachine(shelf.live());
     }
 
-    /** Applies so many puts of a prefix, each to a key of its own. */
+    /** Applies this many puts with a prefix, each to a key of its own. */
     Donor puts(String prefix, int count) {
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -47,8 +47,8 @@ final class Donor {
     }
 
     /**
-     * Gives all of a snapshot that the other shelf lacks. What it holds of a file after a loss of
-     * power may be damaged: it then asks for the file once more, from the beginning.
+     * Sends the parts of a snapshot that the receiver lacks. What it holds of a file after a loss of
+     * power may be corrupt: it then requests the file once more, from the beginning.
      */
     void give(Manifest manifest, StateShelf to) throws IOException {
         List<Long> held = to.begin(manifest);

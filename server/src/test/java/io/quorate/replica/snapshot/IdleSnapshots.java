@@ -2,7 +2,7 @@ package io.quorate.replica.snapshot;
 
 import io.quorate.core.Bytes;
 
-/** A shelf that does nothing of what it is asked for: tests override what they look at. */
+/** A port that ignores all calls. Tests override the methods that they check. */
 class IdleSnapshots implements Snapshots {
 
     @Override

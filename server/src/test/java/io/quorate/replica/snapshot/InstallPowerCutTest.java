@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The power goes at every operation of a transfer and an install, and again at every operation of
- * the restart: the state is the one before or the one after, whole, and once an install was
- * answered it is the one after (pitfalls 61 and 68).
+ * The power is cut at every operation of a transfer and an install, and again at every operation of
+ * the restart: the state is the one before or the one after, whole, and once an install was acknowledged it is the one after (pitfalls 61 and 68).
  */
 class InstallPowerCutTest {
 
@@ -96,7 +95,7 @@ class InstallPowerCutTest {
     }
 
     /**
-     * The restart may see a mark that is not durable, and must not delete the old state by that.
+     * The restart may see a marker that is not durable, and must not delete the old state by that.
      */
     @Test
     void aPowerCutInTheRestartAfterAKillLeavesOneOfThemToo() throws Exception {

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What a manifest says comes back, and what is none is refused, whoever sent it. */
+/** A manifest survives encoding, and invalid bytes are refused, whoever sent it. */
 class ManifestTest {
 
     private static final Bytes HASH = ContentHash.of(Bytes.utf8("content"));

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * States in memory: the twin of the directories and databases on a real disk, for tests and the
+ * States in memory: a fake of the directories and databases on a real disk, for tests and the
  * simulator. Each directory is a disk of its own, which can lose power, and they do so together. A
  * database's rows are in memory, and its files hold what a checkpoint put there.
  */
@@ -66,17 +66,17 @@ public final class MemoryStates implements StateDisk, Stores {
         return listings;
     }
 
-    /** The power goes right after the operation of this number, counted from the first. */
+    /** Cuts the power right after the operation of this number, counted from the first. */
     public void cutPowerAt(long operation) {
         cutAt = operation;
     }
 
-    /** There is no room for anything from here on, or there is again. */
+    /** Makes the disk full, or frees it again. */
     public void fill(boolean full) {
         isFull = full;
     }
 
-    /** Makes of all directories what is found after a power cut. */
+    /** Simulates a power cut in all directories. */
     public void losePower(MemoryDisk.Kept kept) {
         cutAt = Long.MAX_VALUE;
         root.losePower(kept);
@@ -94,7 +94,7 @@ public final class MemoryStates implements StateDisk, Stores {
         Map<String, Map<String, Bytes>> before = files();
         directories.values().forEach(disk -> disk.losePower(kept));
         Map<String, Map<String, Bytes>> after = files();
-        // A database whose files are not what they were is what is left of them.
+        // A database whose files have changed is read again from what is left of them.
         stores.keySet().removeIf(name -> !before.get(name).equals(after.get(name)));
         stores.values().forEach(MemoryStore::crash);
     }
@@ -116,7 +116,7 @@ public final class MemoryStates implements StateDisk, Stores {
         return all;
     }
 
-    /** The bytes of a file, to be damaged by a test. */
+    /** The bytes of a file, to be corrupted by a test. */
     public byte[] platter(String directory, String file) throws IOException {
         return directories.get(directory).platter(file);
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The twin in memory keeps the contract. */
+/** The in-memory fake keeps the contract. */
 class MemoryStatesTest extends StatesContract {
 
     private final Map<String, MemoryStates> all = new TreeMap<>();

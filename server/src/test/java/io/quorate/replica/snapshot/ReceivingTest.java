@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The side that lacks a snapshot, of whom its sender has many others to serve. */
+/** A snapshot's receiver, whose sender has many others to serve. */
 final class ReceivingTest {
 
     private static final long SECOND = 1_000_000_000L;

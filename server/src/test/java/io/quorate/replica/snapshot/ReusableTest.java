@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What the live state has of a snapshot that comes, and how that is found out. */
+/** Finding the files of an incoming snapshot that the live state already has. */
 final class ReusableTest {
 
     /** Reading a large state through takes its time, and so a restart often falls into it. */

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The side that has a snapshot, with a rate that allows one chunk at a time. */
+/** A snapshot's sender, with a rate that allows one chunk at a time. */
 final class SendingTest {
 
     private static final int CHUNK_BYTES = 1_000;
@@ -66,7 +66,7 @@ final class SendingTest {
                 served.stream().limit(6).map(NodeId::name).toList());
     }
 
-    /** What is asked for again before it could be sent is sent once. */
+    /** A chunk that is requested again before it could be sent is sent once. */
     @Test
     void whatWaitsForItsTurnIsSentOnce() {
         var receiver = new NodeId("n1");
@@ -86,7 +86,7 @@ final class SendingTest {
         assertEquals(2, served.size());
     }
 
-    /** Else it would be waited for, for ever. */
+    /** Otherwise it would be waited for, for ever. */
     @Test
     void whoGetsNothingOfAStateThatIsNotSoundIsToldOfOnce() {
         var receiver = new NodeId("n1");
@@ -101,7 +101,7 @@ final class SendingTest {
         assertEquals(List.of(receiver), served, "once the state is sound");
     }
 
-    /** It was away for longer than the sender waits for an answer, after a long transfer. */
+    /** It was away for longer than the sender waits for a response, after a long transfer. */
     @Test
     void aReceiverThatRestartsGoesOnWithTheSameSnapshot() {
         var receiver = new NodeId("n1");
@@ -125,7 +125,7 @@ final class SendingTest {
         assertEquals(Long.MAX_VALUE, patient.neededIndex(), "nobody came back");
     }
 
-    /** The state may be sound again, with another content, when the next member needs one. */
+    /** The state may be healthy again, with another content, when the next member needs one. */
     @Test
     void aSnapshotOfAStateThatProvedUnsoundMeanwhileIsNotKept() {
         sending.begin(nowNanos, new NodeId("n1"));

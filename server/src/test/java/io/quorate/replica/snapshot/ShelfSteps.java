@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 
-/** Work on states that is done when a test says so: what a thread does on a real node. */
+/** Runs disk tasks when a test says so. On a real node a thread runs them. */
 public final class ShelfSteps implements StateWork.Place {
 
     private final ArrayDeque<StateWork.Piece> pieces = new ArrayDeque<>();
@@ -41,7 +41,7 @@ public final class ShelfSteps implements StateWork.Place {
         pieces.add(piece);
     }
 
-    /** The journal is kept until a flush finds room: nothing else comes of it. */
+    /** The journal is kept until a flush finds space; nothing else happens. */
     @Override
     public void noRoomToFlush() {}
 

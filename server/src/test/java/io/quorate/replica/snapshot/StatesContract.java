@@ -61,7 +61,7 @@ public abstract class StatesContract {
         }
     }
 
-    /** Its files are sound, and their blocks: its rows are not what it says of them. */
+    /** Its files and their blocks are intact, but its rows do not match its digest. */
     @Test
     public void aSnapshotWhoseRowsAreNotWhatWasWrittenIsRefused() throws Exception {
         try (StateShelf from = open("from");
@@ -131,7 +131,7 @@ public abstract class StatesContract {
         }
     }
 
-    /** Pitfall 70: two in quick succession, of one donor. */
+    /** Pitfall 70: two in quick succession, from one sender. */
     @Test
     public void aSecondSnapshotTakesTheFirstOnesPlace() throws Exception {
         try (StateShelf from = open("from");
@@ -170,7 +170,7 @@ public abstract class StatesContract {
         }
     }
 
-    /** Pitfall 75: one bit on the way, behind all other checks. */
+    /** Pitfall 75: one bit flips in transit, after all other checks. */
     @Test
     public void aFileThatIsNotWhatItShouldBeIsAskedForAgain() throws Exception {
         try (StateShelf from = open("from");
@@ -283,7 +283,7 @@ public abstract class StatesContract {
         }
     }
 
-    /** A state's own names are of no use to it once it is live, and cost the room of old files. */
+    /** The names by hash are of no use once the state is live, and would keep the space of old files. */
     @Test
     public void nothingIsLeftOfHowASnapshotCame() throws Exception {
         try (StateShelf from = open("from");
@@ -335,7 +335,7 @@ public abstract class StatesContract {
         assertFalse(names("from").contains("checkpoint-2"));
     }
 
-    /** Two may hold one snapshot, of whom the first must not take it from the other. */
+    /** Two users may hold one snapshot, and the first release must not delete it. */
     @Test
     public void whatWasTakenTwiceIsThereUntilItIsReleasedTwice() throws Exception {
         try (StateShelf from = open("from")) {

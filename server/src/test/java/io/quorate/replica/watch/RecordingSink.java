@@ -17,12 +17,12 @@ public final class RecordingSink implements WatchSink {
         this.room = room;
     }
 
-    /** One that takes everything. */
+    /** A sink without a limit. */
     static RecordingSink endless() {
         return new RecordingSink(Integer.MAX_VALUE);
     }
 
-    /** Takes so many sendings more. */
+    /** Accepts this many more batches. */
     void takes(int more) {
         room += more;
     }

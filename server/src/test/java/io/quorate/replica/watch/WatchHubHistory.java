@@ -138,7 +138,7 @@ final class WatchHubHistory {
     }
 
     /**
-     * What came is the beginning of what is there, and nothing is said to be through that is not.
+     * The received events are a prefix of the stored ones, and no revision is reported as complete too early.
      */
     private void comparePart(Watching each) {
         var expected = machine.all(each.interest(), each.from());

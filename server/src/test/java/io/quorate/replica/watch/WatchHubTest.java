@@ -25,7 +25,7 @@ class WatchHubTest {
     private static final long SELDOM = 3_600 * SECOND;
     private static final int IDLE = 10_000;
 
-    /** Room for four small events in the ring, two in a sending, three sendings in a turn. */
+    /** Capacity for four small events in the buffer, two in a batch, and three batches in a turn. */
     private static final WatchLimits TIGHT =
             new WatchLimits(20_000, 320, 160, 8, 3, 1_000, 1, 5 * SECOND);
 
@@ -299,7 +299,7 @@ class WatchHubTest {
         assertEquals(machine.all(key("a"), 1), again.events());
     }
 
-    /** Whoever waits for a lock allows a day between two marks, and may have it in a moment. */
+    /** Whoever waits for a lock allows a day between two progress notifications, and may have it in a moment. */
     @Test
     void aWatchThatIsClosedIsForgottenLongBeforeItsNextMark() {
         for (int i = 0; i < 100; i++) {

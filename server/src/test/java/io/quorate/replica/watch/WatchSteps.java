@@ -19,17 +19,17 @@ public final class WatchSteps implements WatchPorts {
         isTurnWanted = true;
     }
 
-    /** Reads the page that was asked for first, if one was. */
+    /** Reads the page that was requested first, if one was. */
     Optional<WatchSignal> read() {
         return Optional.ofNullable(asked.poll()).map(PageWork::read);
     }
 
-    /** How many pages were asked for and not read. */
+    /** How many pages were requested and not read. */
     int asked() {
         return asked.size();
     }
 
-    /** Whether another turn was asked for since the last time. */
+    /** Whether another turn was requested since the last time. */
     boolean takeTurn() {
         boolean wanted = isTurnWanted;
         isTurnWanted = false;

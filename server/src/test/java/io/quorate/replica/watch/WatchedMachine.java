@@ -95,7 +95,7 @@ final class WatchedMachine {
         hub.installed();
     }
 
-    /** The past before a revision is given up, and its rows are gone at once. */
+    /** Compacts the history before a revision, and its rows are gone at once. */
     void compact(long revision) {
         apply(new Command.Compact(revision));
         try (KeyValueView view = state.view()) {

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The endpoints of a client, and what it knows about each. The configured ones stay. If there is no
- * room for a new address, it takes the index of the one that the client has not heard of for the
+ * The endpoints of a client, and what it knows about each. The configured ones stay. If the table is full, a new address takes the index of the one that the client has not heard of for the
  * longest time. A call may still hold that endpoint; what it reports about it is ignored. Owned by
  * one thread.
  */
@@ -42,7 +41,7 @@ final class AddressBook {
 
     private long clusterId;
 
-    /** The members' own client addresses, by node, as a member last told them. */
+    /** The members' own client addresses, by node, as a member last reported them. */
     private Map<String, String> members = Map.of();
 
     AddressBook(List<String> addresses) {
@@ -55,7 +54,7 @@ final class AddressBook {
     }
 
     /**
-     * The endpoint of an address. Empty if it is empty, or if configured ones take all the room.
+     * The endpoint of an address. Empty if it is empty, or if configured ones fill the table.
      */
     Optional<Endpoint> endpointOf(String address) {
         Optional<Endpoint> known = mention(address);
@@ -146,7 +145,7 @@ final class AddressBook {
         return endpoints.stream().filter(its -> nodeAt(its).equals(node)).max(by(firstMention));
     }
 
-    /** From now on, an endpoint counts neither as silent nor as a stranger. */
+    /** From now on, an endpoint counts neither as silent nor as one of another cluster. */
     void trust(Endpoint endpoint) {
         if (!has(endpoint)) return;
         long others = ~(1L << endpoint.index());
@@ -188,7 +187,7 @@ final class AddressBook {
         return strangers != 0;
     }
 
-    /** The strangers' cluster is now the client's. */
+    /** The client adopts the cluster of the foreign endpoints. */
     void adoptStrangers(long theirCluster) {
         clusterId = theirCluster;
         strangers = 0;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules of one call. In a round it asks each endpoint at most once, the likeliest leader first,
+ * The retry and failover rules of one call. In a round it asks each endpoint at most once, the likeliest leader first,
  * and follows hints. If no endpoint of a round has served it, it pauses and begins the next round,
  * until it is answered or its deadline passes. It may repeat a read at any time, and a write only
  * if that surely did not take effect. If a write may have reached a server that did not answer, the
@@ -26,7 +26,7 @@ public final class CallMachine {
 
     /**
      * The client does not repeat a refused write in the last tenth of its time, and at most this
-     * long before its end. An answer could hardly come in time, and "not done" would become
+     * long before its end. A response could hardly come in time, and "not done" would become
      * "unknown".
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
@@ -190,7 +190,7 @@ public final class CallMachine {
         };
     }
 
-    /** An endpoint that sends parts of an answer is not silent. */
+    /** An endpoint that sends parts of a response is not silent. */
     private List<Effect> partArrived(long now) {
         heardAtNanos = now;
         return NOTHING;

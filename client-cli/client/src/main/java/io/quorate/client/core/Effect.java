@@ -17,7 +17,7 @@ public sealed interface Effect {
     /** Tell every waiting call of this client that the leader is found. */
     record WakeWaiting() implements Effect {}
 
-    /** Hand the answer to the caller. The call is over. */
+    /** Hand the response to the caller. The call is over. */
     record Succeed() implements Effect {}
 
     /** Hand the failure to the caller. The call is over. */

@@ -14,7 +14,7 @@ import java.util.function.BinaryOperator;
  * two sets of writes. Immutable, and small, because it keeps only the greater of two numbers. Terry
  * and others (1994, section 5.1) keep sets of writes, or vectors where the sets grow.
  *
- * @param clusterId the cluster that the revisions belong to; 0 before the first answer
+ * @param clusterId the cluster that the revisions belong to; 0 before the first response
  * @param epoch how often that cluster's state had been restored. The same revision of another epoch
  *     is another change
  * @param groups the floors of each group, by its number
@@ -53,7 +53,7 @@ public record Floors(
     }
 
     /**
-     * The origin of an answer.
+     * The origin of a response.
      *
      * @param clusterId the cluster of the member that answered
      * @param epoch the epoch of its state
@@ -131,8 +131,8 @@ public record Floors(
     }
 
     /**
-     * A member refuses a session of another cluster or epoch. So if the origin of an answer differs
-     * from the floors, a new session begins. An answer of an earlier epoch is late and changes
+     * A member refuses a session of another cluster or epoch. So if the origin of a response differs
+     * from the floors, a new session begins. A response of an earlier epoch is late and changes
      * nothing.
      */
     private Floors after(Place place, Floor floor) {
@@ -148,7 +148,7 @@ public record Floors(
      * Without the groups and rings that a member has taken out of a token, because they have ended.
      *
      * @param sent the floors of a request
-     * @param answered those of its answer
+     * @param answered those of its response
      */
     public Floors withoutEnded(Floors sent, Floors answered) {
         if (answered.clusterId != clusterId || answered.epoch != epoch || sent.epoch != epoch)

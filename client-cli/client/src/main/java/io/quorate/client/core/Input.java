@@ -2,7 +2,7 @@ package io.quorate.client.core;
 
 import java.util.Optional;
 
-/** An event in the life of a call. */
+/** An input to the state machine of a call. */
 public sealed interface Input {
 
     /** The caller has made the call. The first input, and it comes once. */
@@ -15,11 +15,11 @@ public sealed interface Input {
      */
     record Answered(String node) implements Input {}
 
-    /** A part of a streamed answer has come. The caller has received nothing yet. */
+    /** A part of a streamed response has come. The caller has received nothing yet. */
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed answer. From now on the call makes no other
+     * The caller has received a page of a streamed response. From now on the call makes no other
      * attempt, and its deadline does not count until the caller wants the next page.
      */
     record PageArrived() implements Input {}
@@ -55,7 +55,7 @@ public sealed interface Input {
         }
     }
 
-    /** The attempt has ended without an answer, perhaps because of {@link Effect.Abandon}. */
+    /** The attempt has ended without a response, perhaps because of {@link Effect.Abandon}. */
     record Broken(Sent sent, String message) implements Input {}
 
     /**

@@ -5,7 +5,7 @@ import java.util.TreeSet;
 
 /**
  * The sequence numbers of one registered client's writes, from 1. Each write also names the lowest
- * number that has no answer yet. Not thread-safe.
+ * number that has no response yet. Not thread-safe.
  */
 public final class Numbering {
 

@@ -4,7 +4,7 @@ package io.quorate.client.core;
 public enum Outcome {
     /** It did not take effect and never will: it may be sent again. */
     NOT_DONE,
-    /** It took effect, although its answer is an error. */
+    /** It took effect, although its response is an error. */
     DONE,
     /** It may have taken effect, or may still take effect. */
     UNKNOWN

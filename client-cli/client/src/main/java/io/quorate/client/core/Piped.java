@@ -85,7 +85,7 @@ public final class Piped<O> {
         wasTurnedAway = true;
     }
 
-    /** Whether it is too late to repeat this write, because an answer could hardly come in time. */
+    /** Whether it is too late to repeat this write, because a response could hardly come in time. */
     boolean isTooLate(long nowNanos) {
         boolean isLastMoment = wasTurnedAway && kind == CallKind.WRITE && nowNanos >= lastSendNanos;
         return isLastMoment || nowNanos >= deadlineNanos;

@@ -15,7 +15,7 @@ public sealed interface PipelineEffect<O> {
     /** Give the stream a batch. */
     record Send<O>(List<O> batch) implements PipelineEffect<O> {}
 
-    /** Send nothing more on the stream. The server ends it after its last answer. */
+    /** Send nothing more on the stream. The server ends it after its last response. */
     record Finish<O>() implements PipelineEffect<O> {}
 
     /** End the stream. The driver still reports its end. */

@@ -1,7 +1,7 @@
 package io.quorate.client.core;
 
 /**
- * An event in the life of a pipeline.
+ * An input to the state machine of a pipeline.
  *
  * @param <O> an operation
  */

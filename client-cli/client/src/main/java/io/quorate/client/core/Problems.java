@@ -3,7 +3,7 @@ package io.quorate.client.core;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What went wrong at each endpoint that a call has asked, as the caller reads it at the end. */
+/** The last error of each endpoint that a call has tried, for the message of its failure. */
 final class Problems {
 
     private Map<String, String> last = Map.of();

@@ -21,17 +21,17 @@ public enum Reason {
     KEYSPACE_NOT_FOUND(Remedy.NONE),
     /** The leader stepped down, or the time ran out, before the write was answered. */
     OUTCOME_UNKNOWN(Remedy.ANOTHER_MEMBER),
-    /** The member's disk has no room for more log. Reads still work. */
-    NO_SPACE(Remedy.ANOTHER_MEMBER), // A leader without room hands over.
+    /** The member's disk has no free space for the log. Reads still work. */
+    NO_SPACE(Remedy.ANOTHER_MEMBER), // A leader without space transfers leadership.
     /** The member is stopping. */
     SHUTTING_DOWN(Remedy.ANOTHER_MEMBER),
-    /** No majority confirmed in time that the member's answer would be current. */
+    /** No majority confirmed in time that the member's response would be current. */
     NOT_CONFIRMED(Remedy.ANOTHER_MEMBER),
     /** An earlier change of the members or of the leader is still under way. */
     CHANGE_IN_PROGRESS(Remedy.TIME),
     /** Too few of the voters that would remain after the change are up. */
     WOULD_LOSE_QUORUM(Remedy.NONE),
-    /** Too few of the voters that would remain after the change have a sound state. */
+    /** Too few of the voters that would remain after the change have a healthy state. */
     WOULD_LOSE_SOUND_MAJORITY(Remedy.NONE),
     /** The members do not allow this change of them. The message says why. */
     UNFIT_CHANGE(Remedy.NONE),
@@ -53,8 +53,8 @@ public enum Reason {
     /** The operation would look at more keys, or hold more bytes, than one operation may. */
     TOO_LARGE(Remedy.NONE),
     /**
-     * The cluster does not know the registered client: it expired or was forgotten. Its writes that
-     * have no answer may have taken effect.
+     * The cluster does not know the registered client: it expired or was evicted. Its writes that
+     * have no response may have taken effect.
      */
     CLIENT_UNKNOWN(Remedy.NONE),
     /** An earlier write of this ordered client has not taken effect yet. */
@@ -69,7 +69,7 @@ public enum Reason {
     LEASE_EXISTS(Remedy.NONE),
     /** The client no longer holds the lock that the request's fence names. */
     FENCE_STALE(Remedy.NONE),
-    /** The member's state is damaged or differs from the majority's, and is being replaced. */
+    /** The member's state is corrupt or differs from the majority's, and is being replaced. */
     STATE_UNSOUND(Remedy.ANOTHER_MEMBER),
     /** The members' states differ, and no majority agrees on one. The cluster takes no writes. */
     STATES_DIVIDED(Remedy.TIME),
@@ -81,13 +81,13 @@ public enum Reason {
     WRONG_CLUSTER(Remedy.ANOTHER_MEMBER),
     /** The client could not connect to any member. */
     UNREACHABLE(Remedy.ANOTHER_MEMBER),
-    /** The connection broke before the answer came. */
+    /** The connection broke before the response came. */
     CONNECTION_LOST(Remedy.ANOTHER_MEMBER),
     /** The call's timeout ended. */
     DEADLINE_PASSED(Remedy.ANOTHER_MEMBER),
     /** The caller cancelled the call or closed the client. */
     CANCELLED(Remedy.ANOTHER_MEMBER),
-    /** The server's answer does not follow the protocol. */
+    /** The server's response does not follow the protocol. */
     PROTOCOL_BROKEN(Remedy.NONE),
     /** A newer member's reason, which this client does not know. The facts have its words. */
     OTHER(Remedy.NONE),

@@ -1,6 +1,6 @@
 package io.quorate.client.core;
 
-/** What may help after a member refused an operation as not done. */
+/** How to retry after a member refused an operation as not done. */
 enum Remedy {
     /** Nothing: every member would refuse it again. */
     NONE,

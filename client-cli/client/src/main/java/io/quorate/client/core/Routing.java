@@ -32,12 +32,11 @@ public final class Routing {
 
     /**
      * How long a connection may be unused before the client closes it. NAT gateways and load
-     * balancers forget silent connections without a word, and a write that leaves on one that is
-     * forgotten has an unknown outcome.
+     * balancers drop idle connections without notice, and a write that leaves on a dropped one has an unknown outcome.
      */
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
-    /** How long members hand calls on before the client looks for its own way to the leader. */
+    /** How long members forward calls before the client tries to reach the leader directly. */
     static final long HANDED_ON_NANOS = 30_000_000_000L;
 
     /**
@@ -47,8 +46,7 @@ public final class Routing {
     private static final long SILENT_PATIENCE_NANOS = 50_000_000L;
 
     /**
-     * Pauses grow by their original length with each such number of waiting calls. So a crowd asks
-     * no more often than a few calls do.
+     * Pauses grow by their original length with each such number of waiting calls. So many calls together retry no more often than a few do.
      */
     private static final int CROWD = 16;
 
@@ -77,10 +75,10 @@ public final class Routing {
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
 
-    /** The leader that this client cannot reach, so that members hand calls on to it; or empty. */
+    /** The leader that this client cannot reach, so that members forward calls to it; or empty. */
     private String unreachable = "";
 
-    /** When to look for a way to that leader again. */
+    /** When to try that leader directly again. */
     private long handedOnUntilNanos;
 
     private int waiting;
@@ -94,7 +92,7 @@ public final class Routing {
     }
 
     /**
-     * @param succeeded hears of each leader that answers writes after another one did
+     * @param succeeded is notified of each leader that answers writes after another one did
      */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
@@ -113,7 +111,7 @@ public final class Routing {
     }
 
     /**
-     * The endpoint of an address. Adds it if it is new, unless configured ones take all the room.
+     * The endpoint of an address. Adds it if it is new, unless configured ones fill the table.
      */
     public Optional<Endpoint> endpointOf(String address) {
         return book.endpointOf(address);
@@ -125,7 +123,7 @@ public final class Routing {
     }
 
     /**
-     * A member has told the client addresses of all members, by node. The client uses them only
+     * A member has reported the client addresses of all members, by node. The client uses them only
      * when a configured endpoint is silent, because its own network may have other addresses.
      */
     public void learnMembers(Map<String, String> addresses) {
@@ -289,15 +287,15 @@ public final class Routing {
 
     /**
      * Where to go after a refusal of one that does not lead: to the named leader, or back to the
-     * same member, which then hands the request on. Empty if this leads nowhere new.
+     * same member, which then forwards the request. Empty if this leads nowhere new.
      *
-     * @param isHandedOn whether the member was to hand the refused request on
+     * @param isHandedOn whether the member was to forward the refused request
      * @param tried a bit for each endpoint's index that was asked in this round
      */
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
-        // The member was to forward the request, so it has no way to the leader.
+        // The member was to forward the request, so it cannot reach the leader.
         if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
@@ -308,7 +306,7 @@ public final class Routing {
 
     /**
      * Whether a member has named a leader that this client cannot reach, because the members'
-     * network has other names and addresses than the client's. If so, members hand calls on to the
+     * network has other names and addresses than the client's. If so, members forward calls to the
      * leader from now on, until it is time to try the leader's address again.
      */
     private boolean isOutOfReach(long nowNanos, Input.Refused refused) {
@@ -321,14 +319,14 @@ public final class Routing {
         return true;
     }
 
-    /** Whether members are to hand calls on to the leader. */
+    /** Whether members are to forward calls to the leader. */
     public boolean isHandedOn(long nowNanos) {
         return !unreachable.isEmpty() && nowNanos - handedOnUntilNanos < 0;
     }
 
     /**
      * A write was answered. The member that answered is the leader. The asked endpoint may have
-     * passed the write on to it.
+     * forwarded the write to it.
      */
     void writeAnswered(Endpoint asked, String node) {
         if (!node.equals(unreachable)) unreachable = "";

@@ -78,7 +78,7 @@ final class Unanswered<O> {
         return next;
     }
 
-    /** Forgets an operation whose caller does not wait any more, unless it is on the stream. */
+    /** Removes an operation whose caller does not wait any more, unless it is on the stream. */
     void dropped(Piped<O> operation) {
         if (!operation.isSent()) {
             if (!waiting.remove(operation)) turnedAway.remove(operation);

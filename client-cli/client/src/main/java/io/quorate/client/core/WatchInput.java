@@ -3,7 +3,7 @@ package io.quorate.client.core;
 import java.util.List;
 
 /**
- * An event in the life of a watch.
+ * An input to the state machine of a watch.
  *
  * @param <E> an event
  */

@@ -1,5 +1,5 @@
 /**
- * The rules of the client as pure code: which endpoint a call asks, what it does with each answer,
+ * The rules of the client as pure code: which endpoint a call asks, what it does with each response,
  * when it asks again, and what it may say about the outcome. There is no clock, no thread and no
  * I/O; random numbers come from a generator that the caller passes in. This package must not know
  * gRPC, Netty, protobuf or the content of requests.

@@ -24,13 +24,13 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Finds keyspaces by name in the state that this node has applied. If the node does not know a
+ * Resolves keyspace names in the state that this node has applied. If the node does not know a
  * name, it may only be behind. So the name is unknown only when a linearizable read has not found
  * it either. On the loop.
  */
 public final class KeyspaceNames {
 
-    /** The number of no keyspace. The state machine refuses every command for it. */
+    /** A number that no keyspace has. The state machine refuses every command for it. */
     private static final int NONE = 0;
 
     /** Reads in a keyspace. */
@@ -73,7 +73,7 @@ public final class KeyspaceNames {
         this.directory = directory;
     }
 
-    /** The same names, and further ones that this group answers for. */
+    /** The same names, and further ones that this group is responsible for. */
     public KeyspaceNames with(Function<String, Optional<Keyspace>> others) {
         return new KeyspaceNames(
                 arrivals,
@@ -225,7 +225,7 @@ public final class KeyspaceNames {
         }
     }
 
-    /** Reads in a known keyspace. If it was deleted, the asker learns that. */
+    /** Reads in a known keyspace. If it was deleted, the caller is notified. */
     void readIn(ReadLevel level, int keyspace, Asker asker, InKeyspace then) {
         BiConsumer<KeyValueMachine, Standing> ifLive =
                 (state, standing) -> {

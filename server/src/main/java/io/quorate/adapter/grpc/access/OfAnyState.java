@@ -6,8 +6,8 @@ import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Standing;
 
 /**
- * A read that accepts any state, however old. But a member that has applied nothing has no state,
- * and must not answer that there are no keys.
+ * Guards an eventual read, which accepts any state, however old. But a member that has applied nothing has no state,
+ * and must not report that there are no keys.
  */
 record OfAnyState(ReadAnswer answer) implements ReadAnswer {
 

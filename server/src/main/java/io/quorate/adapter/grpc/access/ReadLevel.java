@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The consistency level of a read. It makes the request to the replica and the header of the
- * answer.
+ * The consistency level of a read. It makes the request to the replica and the header of the response.
  */
 public sealed interface ReadLevel {
 
@@ -28,7 +27,7 @@ public sealed interface ReadLevel {
     /** The request to the replica. */
     Arrival.Request read(ReadAnswer answer);
 
-    /** The header of the answer. */
+    /** The header of the response. */
     ResponseHeader header(Headers headers, Standing standing);
 
     /** The level that a request asks for. Throws the call's status if its options are invalid. */
@@ -127,7 +126,7 @@ public sealed interface ReadLevel {
         @Override
         public Arrival.Request read(ReadAnswer answer) {
             if (token.isNew()) return EVENTUAL.read(answer);
-            // The name of the keyspace may belong to a group that this node has not heard of.
+            // The name of the keyspace may belong to a group that this node does not know yet.
             if (token.goesBeyond(lastGroup)) return LINEARIZABLE.read(answer);
             Floor floor = token.demand(guarantees);
             return new Arrival.ReadSession(floor, waitNanosMax, answer);

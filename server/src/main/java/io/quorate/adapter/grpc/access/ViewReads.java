@@ -19,14 +19,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads that may take long. The loop confirms each like any other read and takes a view, and a pool
+ * Runs long reads off the event loop. The loop confirms each like any other read and takes a view, and a pool
  * reads the view.
  */
 public final class ViewReads {
 
     /**
-     * How many views a node may have open. Each keeps the store from reclaiming the rows that it
-     * shows.
+     * How many views a node may have open. Each keeps the store from reclaiming the rows that are visible in it.
      */
     private static final int OPEN_MAX = 256;
 
@@ -74,7 +73,7 @@ public final class ViewReads {
 
     /** Reads a view. */
     public interface OnView {
-        /** Gets the answer's header, the view, and the number of the keyspace to read. */
+        /** Gets the response header, the view, and the number of the keyspace to read. */
         void read(ResponseHeader header, KeyValueView view, int keyspace);
     }
 
@@ -82,7 +81,7 @@ public final class ViewReads {
      * Takes a view as soon as the level's condition holds.
      *
      * @param keyspace the name of the keyspace to read
-     * @param asker learns why the read failed, for example because there is no such keyspace
+     * @param asker is notified of why the read failed, for example because there is no such keyspace
      * @param then called on the loop; it has to {@link #close close} the view
      */
     public void begin(ReadLevel level, String keyspace, Asker asker, OnView then) {
@@ -178,7 +177,7 @@ public final class ViewReads {
         then.accept(header, seen);
     }
 
-    /** An asker for a call that reads. */
+    /** The failure callback for a call that reads. */
     public Asker asker(StreamObserver<?> call) {
         return Asker.of(call, failures);
     }

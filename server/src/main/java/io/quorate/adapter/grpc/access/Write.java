@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A client's write, with the way to answer it.
+ * A client's write, with the functions that build its response.
  *
  * @param command the valid command, with the client's sequence number if the request has one
  * @param fits whether an outcome has the form of this write's
- * @param response makes the answer when the command is done
+ * @param response makes the response when the command is done
  * @param receipt makes the header for an error that says that the write was done before
  */
 public record Write<T>(
@@ -29,7 +29,7 @@ public record Write<T>(
         Function<Standing, ResponseHeader> receipt) {
 
     /**
-     * The outcome to answer with. The state knows a repeated write only by a checksum, so it may
+     * The outcome to report. The state knows a repeated write only by a checksum, so it may
      * give the outcome of another write that had the same sequence number.
      */
     public Outcome judged(Outcome outcome) {
@@ -40,7 +40,7 @@ public record Write<T>(
                 : outcome;
     }
 
-    /** Translates an objection to the status for the caller. */
+    /** Translates the state machine's rejection to the status for the caller. */
     public StatusRuntimeException refusal(
             Objection objection, Standing standing, CallListener calls) {
         StatusRuntimeException status = Objections.status(objection, calls);

@@ -23,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/** Passes commands to the replica, and answers calls with their outcomes. */
+/** Submits commands to the replica, and responds to calls with their outcomes. */
 public final class Writes {
 
     private final Arrivals arrivals;
@@ -37,7 +37,7 @@ public final class Writes {
     }
 
     /**
-     * Does a write and answers the call. If the call ends before the write reaches the log, the
+     * Does a write and responds to the call. If the call ends before the write reaches the log, the
      * write is dropped, because its client may have gone on to a newer one.
      */
     public <T> void write(Write<T> write, StreamObserver<T> responses) {
@@ -50,7 +50,7 @@ public final class Writes {
                 () -> !Answers.isCancelled(responses));
     }
 
-    /** Does a command and answers the call. Throws the call's status if the command is invalid. */
+    /** Does a command and responds to the call. Throws the call's status if the command is invalid. */
     public <T> void command(
             Command command,
             StreamObserver<T> responses,

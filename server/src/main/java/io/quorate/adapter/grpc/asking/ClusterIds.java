@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks which cluster answers at an address. A node that joins a cluster needs its id before it
+ * Fetches the id of the cluster at an address. A node that joins a cluster needs its id before it
  * starts.
  */
 public final class ClusterIds {
@@ -26,7 +26,7 @@ public final class ClusterIds {
     private ClusterIds() {}
 
     /**
-     * Asks one address after the other. Blocks.
+     * Tries one address after the other. Blocks.
      *
      * @param addresses client addresses of members, {@code host:port}
      * @param engine that of the node that wants to join

@@ -4,7 +4,7 @@ import io.grpc.Status;
 
 import java.io.IOException;
 
-/** A member did not answer, or refused. The message is for people. */
+/** A call to a member got no response, or was refused. The message is for people. */
 public final class NotAnswered extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

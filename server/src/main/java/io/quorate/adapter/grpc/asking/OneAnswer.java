@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Waits for the single answer of a call, and decodes it. */
+/** Waits for the response of a unary call, and decodes it. */
 final class OneAnswer<R, T> implements StreamObserver<R> {
 
     private final CompletableFuture<T> answer = new CompletableFuture<>();

@@ -30,15 +30,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks members through the public API, so the console shows what clients see. Any thread may use
- * it. Answers arrive on its event loop.
+ * Calls members through the public API, so the console shows what clients see. Any thread may use
+ * it. Responses arrive on its event loop.
  */
 public final class OwnClient implements AutoCloseable {
 
     /** More than the addresses of a cluster's members. */
     private static final int CHANNELS_MAX = 32;
 
-    /** Less than the time between two questions, so that a member that hangs delays nothing. */
+    /** Less than the time between two polls, so that a member that hangs delays nothing. */
     private static final long STATUS_MILLIS_MAX = 800;
 
     /** More than a page of a range or a value, which have about 1 MiB each. */

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Changes keys through the public API, at the leader. It repeats a write only if the last attempt
+ * Changes keys through the public API, at the leader. It retries a write only if the last attempt
  * surely did nothing, so no write is done twice. Any thread may use it.
  */
 public final class OwnWrites {
@@ -58,7 +58,7 @@ public final class OwnWrites {
         record Unknown(String why) implements Outcome {}
     }
 
-    /** Stores a value under a key, in the place of all that it has. The stage never fails. */
+    /** Stores a value under a key, replacing all its values. The stage never fails. */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
         var read = new OneAnswer<GetResponse, RequestContext>(seen -> replacing(keyspace, seen));

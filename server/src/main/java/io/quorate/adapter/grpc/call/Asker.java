@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.replica.Failure;
 
-/** A caller that learns once why its request failed. */
+/** Notifies a caller, once, of why its request failed. */
 public interface Asker {
 
     /** The replica could not do it. */
@@ -14,7 +14,7 @@ public interface Asker {
     /** The request breaks a rule, which the status names. */
     void refused(StatusRuntimeException why);
 
-    /** An asker that ends a call with the failure. */
+    /** A callback that ends a call with the failure. */
     static Asker of(StreamObserver<?> call, Failures failures) {
         return new Asker() {
             @Override

@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc.call;
 
-/** Learns which calls clients make. Called on the loop. */
+/** Is notified of the calls that clients make, for the metrics. Called on the loop. */
 public interface CallListener {
 
     /** Stands for a method that this server does not have, because clients may ask for any name. */
@@ -22,7 +22,7 @@ public interface CallListener {
 
     /** The kinds of calls. */
     enum Shape {
-        /** One request, one answer. */
+        /** One request, one response. */
         UNARY,
         /** Open for as long as the client wants. */
         STREAM

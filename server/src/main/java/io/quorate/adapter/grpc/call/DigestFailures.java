@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.replica.Failure;
 import io.quorate.v1.ErrorReason;
 
-/** Translates the failures of a node whose state is in doubt to gRPC statuses. */
+/** Translates the failures of a node whose state is corrupt or has diverged to gRPC statuses. */
 final class DigestFailures {
 
     /** A majority settles most such cases within a comparison or two. */

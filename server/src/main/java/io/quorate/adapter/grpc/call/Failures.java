@@ -26,7 +26,7 @@ import io.quorate.v1.ResponseHeader;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Translates failures to gRPC statuses with their typed details. */
+/** Translates failures, such as overload or a missing leader, to gRPC statuses with typed error details. */
 public final class Failures {
 
     /** How long a client should wait after it met a full queue or no leader, in milliseconds. */

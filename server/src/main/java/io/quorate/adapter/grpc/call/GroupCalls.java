@@ -11,9 +11,9 @@ public interface GroupCalls {
     /** Its services. The node refuses the methods that they lack. */
     List<ServerServiceDefinition> services();
 
-    /** Sees the calls of clients before the services do, but not those that members hand on. */
+    /** Sees the calls of clients before the services do, but not those that members forward. */
     List<ServerInterceptor> atClientPort();
 
-    /** The group or the node is stopping. Ends streams after their answers. */
+    /** The group or the node is stopping. Ends streams after their responses. */
     void stop();
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Makes the headers of all answers. */
+/** Builds the headers of all responses. */
 public final class Headers {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -48,7 +48,7 @@ public final class Headers {
         this.node = self.node().name();
     }
 
-    /** Answers of group 1 leave its number out. */
+    /** Responses of group 1 leave its number out. */
     public static int onWire(GroupId group) {
         return group.isFirst() ? 0 : group.value();
     }
@@ -59,7 +59,7 @@ public final class Headers {
                 .without(its -> directory.get().hasEnded(its));
     }
 
-    /** The highest number of a group that this node has heard of. */
+    /** The highest number of a group that this node knows of. */
     public GroupId lastGroup() {
         GroupId last = directory.get().last();
         return last.compareTo(group) < 0 ? group : last;

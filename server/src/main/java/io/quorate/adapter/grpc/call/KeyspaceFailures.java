@@ -75,7 +75,7 @@ public final class KeyspaceFailures {
         return elsewhere(home, KeyspaceRoute.newBuilder());
     }
 
-    /** The same if no majority has confirmed that it still does. */
+    /** The same, if no majority has confirmed that the keyspace still lives there. */
     public static StatusRuntimeException lastKnownIn(Home home) {
         return elsewhere(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
     }

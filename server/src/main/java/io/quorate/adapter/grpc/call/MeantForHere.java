@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Refuses calls that are meant for another cluster before anything reads them. From a client's
+ * Checks the cluster id of each call, and refuses calls for another cluster before anything reads them. From a client's
  * machine, the address that a member names may lead to another server, which may belong to another
  * cluster. Calls that name no cluster pass, because earlier clients send none.
  */

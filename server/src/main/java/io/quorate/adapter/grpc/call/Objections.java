@@ -7,12 +7,12 @@ import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
-/** Translates the state machine's objections to gRPC statuses. */
+/** Translates the state machine's rejections of commands to gRPC statuses. */
 public final class Objections {
 
     private Objections() {}
 
-    /** The status for an objection, which it also reports to a listener. */
+    /** The status for a rejection, which is also reported to a listener. */
     public static StatusRuntimeException status(Objection objection, CallListener calls) {
         StatusRuntimeException status = status(objection);
         calls.objected(Failures.detail(Failures.rpc(status)).getReason().name());

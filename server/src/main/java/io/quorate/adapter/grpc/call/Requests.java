@@ -23,7 +23,7 @@ public final class Requests {
         return millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Throws the call's status if there is an objection. */
+    /** Throws the call's status if a reason is present. */
     public static void check(Optional<String> whyInvalid) {
         if (whyInvalid.isPresent()) throw Failures.invalid(whyInvalid.get());
     }

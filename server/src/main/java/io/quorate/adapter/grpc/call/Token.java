@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * The token of a session, as a request brought it and as the answer returns it. The parts about
+ * The decoded token of a session. It reads the token of a request, and makes the one for the response. The parts about
  * other groups and quorum keyspaces, and those that only later releases know, are returned
  * unchanged.
  */
@@ -103,7 +103,7 @@ public final class Token {
     }
 
     /**
-     * Without the floors of groups that have ended, if it has no room for more. The floor with the
+     * Without the floors of groups that have ended, if the token is full. The floor with the
      * highest number stays, because it shows a member that its directory is old.
      */
     Token without(Predicate<GroupId> hasEnded) {
@@ -152,7 +152,7 @@ public final class Token {
     }
 
     /**
-     * The floor in the ring of the call. Throws the call's status if the token has no room for it.
+     * The floor in the ring of the call. Throws the call's status if the token has no space for it.
      */
     public RingFloor inRing() {
         for (RingFloor ring : floors.getRingsList()) {

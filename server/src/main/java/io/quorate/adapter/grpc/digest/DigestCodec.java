@@ -16,7 +16,7 @@ import io.quorate.replica.digest.DigestMessage;
 import java.util.Optional;
 
 /**
- * Translates the members' reports on their states and their health. Another codec translates all
+ * Translates the members' digest and health reports. Another codec translates all
  * other messages.
  */
 public final class DigestCodec implements PeerCodec {
@@ -70,7 +70,7 @@ public final class DigestCodec implements PeerCodec {
         };
     }
 
-    /** A trouble that only a later release knows is still a reason not to lead. */
+    /** A problem that only a later release knows is still a reason not to lead. */
     private static ReplicaHealth decode(Health health) {
         return switch (health) {
             case HEALTH_FIT -> ReplicaHealth.FIT;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The checked options of a request to a ring.
+ * The validated options of a request to a ring.
  *
  * @param token of its session, if it has one
  */

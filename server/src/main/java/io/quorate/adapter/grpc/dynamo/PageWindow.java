@@ -28,7 +28,7 @@ final class PageWindow {
      * Runs a read in its turn.
      *
      * @param lastPageBytes of the same range; 0 for its first page
-     * @param read gets what it has to run, once, when it is over
+     * @param read gets a callback, which it must run once when it ends
      */
     void enter(long lastPageBytes, Consumer<Runnable> read) {
         waiting.add(new Waiting(lastPageBytes, read));

@@ -45,9 +45,9 @@ final class Replies {
     }
 
     /**
-     * Asks the ring. If that fails, this ends the client's call.
+     * Submits a request to the ring. If that fails, this ends the client's call.
      *
-     * @param over gives the call's memory back, whatever the reply is
+     * @param over releases the call's memory, whatever the reply is
      */
     <R extends Reply> void ask(
             Call call,

@@ -17,7 +17,7 @@ final class RingFloors {
     private RingFloors() {}
 
     /**
-     * Throws the call's status if the floor is damaged or a guarantee is unknown.
+     * Throws the call's status if the floor is malformed or a guarantee is unknown.
      *
      * @param asked empty for all guarantees
      */

@@ -29,7 +29,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 
-/** Founds and describes quorum keyspaces. A ring describes its own, so that needs no majority. */
+/** Creates and describes quorum keyspaces. A ring describes its own, so that needs no majority. */
 public final class RingKeyspaces implements BindableService {
 
     private static final int COPIES_DEFAULT = 3;

@@ -92,7 +92,7 @@ final class RingRange {
         replies.ask(page, Reply.Found.class, call, over, this::show);
     }
 
-    /** Nothing is set aside for a page. If there is no room for it, it is read again later. */
+    /** No memory is reserved for a page. If none is free, it is read again later. */
     private void show(Reply.Found found) {
         lastPageBytes = bytes(found);
         window.saw(lastPageBytes);
@@ -112,7 +112,7 @@ final class RingRange {
         call.onNext(page.build());
         from = found.next().get();
         asked = asked.continuing(found.session());
-        // Not at once: the ring would read all pages in one turn, and keep the node from all else.
+        // Not at once: the ring would read all pages in one turn, and block the node's other work.
         room.whenRoom(this::goOn);
     }
 

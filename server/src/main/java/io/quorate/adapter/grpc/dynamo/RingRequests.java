@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** Checks requests to a ring. Each method throws the status of one that the ring cannot take. */
+/** Validates requests to a ring. Each method throws the status of one that the ring cannot take. */
 final class RingRequests {
 
     private final ServedRing ring;
@@ -135,7 +135,7 @@ final class RingRequests {
                 new Call.Terms(quorum, timeoutNanos(context.getQuorum()), session, waitNanos));
     }
 
-    /** Leaves a part of the call's time for the answer, which says more than a timeout does. */
+    /** Leaves a part of the call's time for the response, which says more than a timeout does. */
     private static long timeoutNanos(QuorumOptions options) {
         Deadline deadline = Context.current().getDeadline();
         if (options.getTimeoutMs() != 0 || deadline == null)

@@ -4,7 +4,7 @@ import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.CallListener.Kind;
 
 /**
- * Collects the operations of a pipeline that are answered together, for the metrics. The first
+ * Collects the operations of a pipeline that complete together, for the metrics. The first
  * operation of each kind has waited longest, and only its time is reported, so the clock is read
  * once for all.
  */

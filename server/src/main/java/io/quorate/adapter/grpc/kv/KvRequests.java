@@ -34,7 +34,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * Translates requests to commands and reads, and outcomes to answers, for single calls and for
+ * Translates requests to commands and reads, and outcomes to responses, for single calls and for
  * pipelines. Each method throws the status of an invalid request.
  */
 final class KvRequests {

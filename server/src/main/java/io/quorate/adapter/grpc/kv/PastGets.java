@@ -11,7 +11,7 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.function.Consumer;
 
-/** Gets at a past revision. They run outside the loop, because they may read the disk. */
+/** Serves gets at a past revision. They run outside the loop, because they may read the disk. */
 public final class PastGets {
 
     private final ViewReads reads;
@@ -23,8 +23,8 @@ public final class PastGets {
     /**
      * Reads a key at a revision.
      *
-     * @param asker learns why there is no answer, on any thread
-     * @param then gets the answer, on any thread
+     * @param asker is notified of a failure, on any thread
+     * @param then gets the response, on any thread
      */
     void begin(
             KvRequests.Get get,

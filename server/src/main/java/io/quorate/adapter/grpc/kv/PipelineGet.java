@@ -9,7 +9,7 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.PipelineResult;
 
 /**
- * A get on a stream. Its size is known only when it reads. If there is no room for its answer, it
+ * A get on a stream. Its size is known only when it reads. If there is no memory for its response, it
  * reads later, when the state is at least as current.
  */
 final class PipelineGet extends PipelineStep implements ReadAnswer {
@@ -27,8 +27,8 @@ final class PipelineGet extends PipelineStep implements ReadAnswer {
     }
 
     /**
-     * Whether the get can wait for room. A read of the past cannot, because it runs on the pool,
-     * which does not know the room that is left. A read with bounded staleness cannot, because its
+     * Whether the get can wait for memory. A read at a past revision cannot, because it runs on the pool,
+     * which does not know the remaining budget. A read with bounded staleness cannot, because its
      * staleness is measured when the replica serves it.
      */
     private static boolean mayBeHeld(ReadLevel level) {

@@ -19,7 +19,7 @@ final class PipelineNaming extends PipelineStep {
         this.operation = operation;
     }
 
-    /** Asks for the keyspace, once. */
+    /** Starts the keyspace lookup, once. */
     @Override
     void begin() {
         if (isAsked) return;

@@ -102,7 +102,7 @@ abstract sealed class PipelineStep
         return new Refused(stream, bytes, why);
     }
 
-    /** An operation that breaks a rule. It fails in its turn. */
+    /** An invalid operation. It fails when its position in the stream is reached. */
     static final class Refused extends PipelineStep {
 
         private final StatusRuntimeException why;

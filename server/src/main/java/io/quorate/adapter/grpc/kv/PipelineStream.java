@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * One stream of batches. It passes the operations to the replica in the order sent. A read waits
  * until the writes before it are done, and a write until the reads before it are done, so each
- * takes effect in its place. All operations that are done in one turn are answered together after
+ * takes effect in order. All operations that are done in one turn are answered together after
  * the turn. On the loop.
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
@@ -26,16 +26,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** How many operations a batch may hold. */
     static final int BATCH_OPERATIONS_MAX = 1_024;
 
-    /** The stream is not read while this many operations are unanswered. */
+    /** The stream is not read while this many operations are pending. */
     static final int UNANSWERED_OPERATIONS_MAX = 4_096;
 
-    /** The stream is not read while this many bytes of requests are unanswered. */
+    /** The stream is not read while this many bytes of requests are pending. */
     static final int UNANSWERED_BYTES_MAX = 4 << 20;
 
-    /** Gets wait while the client has not taken this many bytes of results. */
+    /** Gets wait while the client has not read this many bytes of results. */
     private static final int RESULT_BYTES_MAX = 4 << 20;
 
-    /** How many operations with large results may be under way at once. */
+    /** How many operations with large results may be in flight at once. */
     private static final int LARGE_MAX = 16;
 
     /** A response is sent as soon as it has this many bytes. */
@@ -51,8 +51,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> begun = new ArrayDeque<>();
 
     /**
-     * The gets that have begun and can wait for room, in the order sent. They read in this order,
-     * so no result takes the room that an earlier one needs before both can leave.
+     * The gets that have begun and can wait for memory, in the order sent. They read in this order,
+     * so no result takes the memory that an earlier one needs before both can leave.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
@@ -137,7 +137,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         flushLater();
     }
 
-    /** Begins the operations that may begin, and continues to read if there is room. */
+    /** Begins the operations that may begin, and continues to read if there is capacity. */
     private void goOn() {
         if (isOver) return;
         resume();
@@ -150,7 +150,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         ask();
     }
 
-    /** Whether the keyspace of the next operation is known. If not, this begins to look for it. */
+    /** Whether the keyspace of the next operation is known. If not, this starts its lookup. */
     private static boolean isNamed(PipelineStep next) {
         if (!(next instanceof PipelineNaming naming)) return true;
         naming.begin();
@@ -203,7 +203,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         call.request(1);
     }
 
-    /** Whether there is room for another result. */
+    /** Whether there is memory for another result. */
     private boolean hasRoom() {
         if (call.isReady()) sentBytes = 0;
         if (sentBytes + resultBytes >= RESULT_BYTES_MAX) return false;
@@ -212,7 +212,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Waits because the answers of other calls take all the memory for answers. */
+    /** Waits because the responses of other calls use up the response budget. */
     private void waitForRoom() {
         if (isWaitingForRoom) return;
         isWaitingForRoom = true;
@@ -275,7 +275,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * Begins no more operations, and ends the stream after the answers to those that have begun.
+     * Begins no more operations, and ends the stream after the responses to those that have begun.
      */
     void endWith(StatusRuntimeException why) {
         if (end.isPresent()) return;

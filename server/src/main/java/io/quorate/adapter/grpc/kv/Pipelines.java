@@ -92,7 +92,7 @@ public final class Pipelines {
         share.hold(streams.size());
     }
 
-    /** Ends each stream after its answers, so that its client knows that the rest is not done. */
+    /** Ends each stream after its responses, so that its client knows that the rest is not done. */
     public void stop() {
         StatusRuntimeException why = status(new Failure.ShuttingDown());
         List.copyOf(streams).forEach(stream -> stream.endWith(why));
@@ -171,7 +171,7 @@ public final class Pipelines {
     }
 
     /**
-     * Makes the step of an operation in a keyspace. An operation that breaks a rule has its result
+     * Makes the step of an operation in a keyspace. An invalid operation has its result
      * at once.
      */
     PipelineStep step(PipelineStream stream, PipelineOperation operation, int keyspace) {
@@ -231,7 +231,7 @@ public final class Pipelines {
                 : PipelineStep.Answer.SMALL;
     }
 
-    /** The answer to a transaction with only puts takes a few bytes for each. */
+    /** The response to a transaction with only puts takes a few bytes for each. */
     private static PipelineStep.Answer answerOf(TxnRequest request) {
         boolean putsAlone =
                 request.getTxn().getSuccessList().stream().allMatch(Pipelines::isPlainPut)

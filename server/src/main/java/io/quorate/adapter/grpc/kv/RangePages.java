@@ -55,7 +55,7 @@ final class RangePages {
         void close();
 
         /**
-         * Asks for another source of the same range at the same revision, which {@link #begin}
+         * Requests another source of the same range at the same revision, which {@link #begin}
          * takes. Does nothing the second time.
          */
         void again();
@@ -168,7 +168,7 @@ final class RangePages {
         cursor = Optional.empty();
     }
 
-    /** Whether there is room for another answer. If not, this call continues when there is. */
+    /** Whether there is memory for another response. If not, this call continues when there is. */
     private boolean hasRoom() {
         if (reads.answers().hasRoom()) return true;
         reads.answers().whenRoom(this::want);

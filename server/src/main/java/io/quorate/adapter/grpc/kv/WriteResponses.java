@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Translates the outcomes of commands to answers. */
+/** Translates the outcomes of commands to responses. */
 final class WriteResponses {
 
     private final Headers headers;

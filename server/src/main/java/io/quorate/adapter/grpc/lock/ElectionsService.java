@@ -23,7 +23,7 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
 
-/** Elections: locks whose holders publish a value. */
+/** Serves leader elections, which are locks whose holders publish a value. */
 public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     private final Locking locking;

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The commands of locks and elections. Each may be repeated without doing more. */
+/** The commands of locks and elections. Each is idempotent. */
 final class LockCommands {
 
     /** No lease has this id. */

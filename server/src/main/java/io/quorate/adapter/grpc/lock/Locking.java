@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * What locks and elections have in common.
+ * The dependencies and operations that locks and elections share.
  *
  * @param clock monotonic, in nanoseconds
  */
@@ -46,9 +46,9 @@ public record Locking(
     }
 
     /**
-     * Gives up a place and answers the call.
+     * Gives up a place and responds to the call.
      *
-     * @param response makes the answer from the header and from whether the place still existed
+     * @param response makes the response from the header and from whether the place still existed
      */
     <R> void leave(
             Fence place,

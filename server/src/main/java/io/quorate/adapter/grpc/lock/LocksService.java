@@ -10,7 +10,7 @@ import io.quorate.v1.UnlockResponse;
 
 import java.util.Optional;
 
-/** Locks, which clients get in the order in which they asked. */
+/** Serves distributed locks, which clients get in the order of their requests. */
 public final class LocksService extends LocksGrpc.LocksImplBase {
 
     private final Locking locking;

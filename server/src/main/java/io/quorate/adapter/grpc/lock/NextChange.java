@@ -34,7 +34,7 @@ final class NextChange implements ReadAnswer, WatchSink {
         void changed();
 
         /**
-         * Other changes were made, up to a revision. The wait goes on, and its time begins anew.
+         * Other changes were made, up to a revision. The wait goes on, and its timer restarts.
          */
         default void othersChanged(long through) {}
 

@@ -14,10 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows the current leader to one observer. It looks at the queue, answers, and watches the
- * leader's key until that changes, or the whole queue while there is no leader. If the observer
- * does not read its answers, it looks only once more and then waits. On the loop, except for the
- * looks.
+ * Streams the current leader of an election to one observer. It reads the queue, responds, and watches the leader's key until that changes, or the whole queue while there is no leader. If the observer does not read its responses, it reads the queue only once more and then waits. On the loop, except for the reads of the queue.
  */
 final class Observing implements NextChange.Waiter {
 
@@ -42,7 +39,7 @@ final class Observing implements NextChange.Waiter {
                 });
     }
 
-    /** Finds the keyspace, and begins to look. */
+    /** Finds the keyspace, and starts the first check. */
     void begin(String keyspace) {
         locking.names()
                 .resolve(
@@ -54,7 +51,7 @@ final class Observing implements NextChange.Waiter {
                         });
     }
 
-    /** Looks for the current leader, and answers if it has changed. */
+    /** Finds the current leader, and responds if it has changed. */
     private void look() {
         isDue = false;
         if (call.isCancelled()) return;

@@ -22,20 +22,20 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One call that takes a place in a queue and waits until it is the first. It finds its position,
+ * One lock or campaign call, which takes a place in a queue and waits until it is the first. It finds its position,
  * and watches only the place before its own. So when a client leaves the queue, only one call
  * wakes. If the client cancels the call, the place stays until its lease ends, and the client may
  * call again. A waiting call costs one watch, so the limit on watches is also the limit on waiting
  * calls.
  *
- * <p>On the loop, except for the looks at the queue.
+ * <p>On the loop, except for the reads of the queue.
  */
 final class Queueing<T> implements NextChange.Waiter {
 
     /** The longest time to wait that a client may ask for. */
     private static final long WAIT_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /** Makes the call's answer. */
+    /** Makes the call's response. */
     interface Response<T> {
 
         /**
@@ -223,7 +223,7 @@ final class Queueing<T> implements NextChange.Waiter {
         answer(header, false);
     }
 
-    /** The wait has ended for a reason that does not concern the place, so this looks again. */
+    /** The wait has ended for a reason that does not concern the place, so this checks the queue again. */
     @Override
     public void ended(WatchEnd why) {
         if (why instanceof WatchEnd.Compacted) look();

@@ -6,22 +6,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the memory of answers that clients have not taken yet. It adds up what is sent, and looks
- * at the connections' buffers only when the sum reaches the maximum. A caller that finds no room
- * waits for its turn, or refuses. Safe to share between threads.
+ * Limits the memory of responses that clients have not read yet, and so applies backpressure. It adds up what is sent, and checks the connections' buffers only when the sum reaches the maximum. A caller that finds the budget used up waits in line, or refuses its call. Safe to share between threads.
  */
 public final class AnswerRoom {
 
-    /** Smaller answers are always sent. */
+    /** Smaller responses are always sent. */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** The expected size of a waiting answer: a page, or a large value. */
+    /** The expected size of a waiting response: a page, or a large value. */
     private static final int SENDING_BYTES = 1 << 20;
 
-    /** The least time between two looks at the buffers. */
+    /** The least time between two checks of the buffers. */
     private static final long LOOK_NANOS_MIN = 500_000;
 
-    /** Answers, and the requests that services have asked for, take this multiple of the room. */
+    /** Responses, and the requests that services have asked for, take this multiple of the budget. */
     private static final double CROWDED = 1.25;
 
     /** Beyond this multiple, the memory outside the heap may soon run out. */
@@ -65,12 +63,12 @@ public final class AnswerRoom {
         gathered.addAndGet(bytes);
     }
 
-    /** The bytes of answers that were read, or sent and not taken yet. */
+    /** The bytes of responses that were read, or sent and not read by their clients yet. */
     public long held() {
         return gathered.get() + inBuffers.getAsLong();
     }
 
-    /** Whether the buffers hold more than answers may take, because requests share them. */
+    /** Whether the buffers hold more than responses may take, because requests share them. */
     boolean isCrowded() {
         return inBuffers.getAsLong() > CROWDED * bytesMax;
     }
@@ -94,7 +92,7 @@ public final class AnswerRoom {
         return bytesMax - gathered.get() - estimate.get();
     }
 
-    /** Runs a task once there may be room. The task has to check again. */
+    /** Runs a task once there may be capacity. The task has to check again. */
     public void whenRoom(Runnable then) {
         synchronized (waiting) {
             waiting.add(then);
@@ -108,7 +106,7 @@ public final class AnswerRoom {
         soon.execute(this::tick);
     }
 
-    /** Time has passed. Runs the tasks that have waited longest, as far as there is room. */
+    /** Time has passed. Runs the tasks that have waited longest, as far as the budget allows. */
     public void tick() {
         synchronized (waiting) {
             isTickPlanned = false;

@@ -27,8 +27,7 @@ import io.quorate.v1.TxnResponse;
 import java.util.Optional;
 
 /**
- * Refuses requests and answers for which there is no memory: a request before anything handles it,
- * and the single answer of a read. The client of a write that was done learns that it was done, but
+ * Sheds load under overload. It refuses requests and responses for which there is no memory: a request before anything handles it, and the single response of a read. The client of a write that was done learns that it was done, but
  * not what the write found. A request on a stream counts until the stream takes it over.
  */
 public final class Bounding implements ServerInterceptor {
@@ -68,7 +67,7 @@ public final class Bounding implements ServerInterceptor {
         private boolean isClosed;
 
         /**
-         * The answer of a unary call waits here for the call's end. gRPC would keep it in a buffer
+         * The response of a unary call waits here for the call's end. gRPC would keep it in a buffer
          * until then, and never free the buffer if the client cancels first.
          */
         private Optional<A> onlyAnswer = Optional.empty();
@@ -128,7 +127,7 @@ public final class Bounding implements ServerInterceptor {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // gRPC keeps a stream's incomplete request until the end has left, behind all answers.
+            // gRPC keeps a stream's incomplete request until the end has left, behind all responses.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) metered.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;
@@ -138,7 +137,7 @@ public final class Bounding implements ServerInterceptor {
         }
     }
 
-    /** The header of a large answer, if the answer reports a change. */
+    /** The header of a large response, if the response reports a change. */
     private static Optional<ResponseHeader> receipt(Object answer) {
         return switch (answer) {
             case PutResponse put -> Optional.of(put.getHeader());

@@ -5,7 +5,7 @@ package io.quorate.adapter.grpc.memory;
  *
  * @param open the number of open calls
  * @param requestBytes the bytes of requests that have arrived and are not done
- * @param answerBytes the bytes of answers on their way
+ * @param answerBytes the bytes of responses in flight
  * @param views the number of open views of the state
  */
 public record CallFigures(int open, long requestBytes, long answerBytes, int views) {}

@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * How much memory clients' calls may take, in bytes: a share of the heap for requests, and a share
- * of the memory outside it for answers on their way.
+ * of the memory outside it for responses in flight.
  *
  * @param calls the number of open calls
  * @param callsMax the limit on open calls, because even an idle one costs some KiB
  * @param streams the open streams of batches; each group takes a share
  * @param reads the open views
  * @param requests the requests that have arrived
- * @param answers the answers that will leave
+ * @param responses the responses that will be sent
  * @param buffers the buffers of clients' connections
  */
 public record CallMemory(
@@ -37,19 +37,19 @@ public record CallMemory(
     private static final int BYTES_A_CALL = 8 << 10;
 
     /**
-     * Buffers may take this part of the memory outside the heap before answers have to wait. Twice
-     * as much may be allocated for them, because a piece is freed only when all of it is unused.
+     * Buffers may take this part of the memory outside the heap before responses have to wait. Twice
+     * as much may be allocated for them, because a chunk is freed only when all of it is unused.
      */
     private static final double PART_OF_DIRECT = 0.375;
 
     /** The limit on streams of batches. A client opens one for each group that it uses. */
     private static final int STREAMS_MAX = 4_096;
 
-    /** Even with little memory, there is room for some of the largest requests and answers. */
+    /** Even with little memory, there is space for some of the largest requests and responses. */
     private static final long BYTES_MIN = 4 << 20;
 
     /**
-     * Buffers come from pieces of 4 MiB. This is the power of two by which a piece is larger than a
+     * Buffers come from chunks of 4 MiB. This is the power of two by which a chunk is larger than a
      * page.
      */
     private static final int PIECE_ORDER = 9;
@@ -73,7 +73,7 @@ public record CallMemory(
         return Math.max(BYTES_MIN, heapBytes / PARTS_OF_HEAP);
     }
 
-    /** The share of the memory outside the heap that buffers may take before answers wait. */
+    /** The share of the memory outside the heap that buffers may take before responses wait. */
     public static long bufferBytesMax(long directBytes) {
         return Math.max(BYTES_MIN, (long) (directBytes * PART_OF_DIRECT));
     }

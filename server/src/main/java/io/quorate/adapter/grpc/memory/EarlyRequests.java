@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Ends streams whose clients have sent ahead, before their requests use up the memory outside the
+ * Limits inbound buffers under overload. It ends streams whose clients have sent ahead, before their requests use up the memory outside the
  * heap. HTTP/2 lets each stream send a window that its service has not asked for, and nothing else
  * limits the sum of these windows. On the loop.
  */
@@ -64,7 +64,7 @@ public final class EarlyRequests extends ChannelInboundHandlerAdapter {
 
     /**
      * A reset leaves outcomes unknown, so it hits as few streams as possible, and first those whose
-     * clients read neither their answers nor their refusals.
+     * clients read neither their responses nor their refusals.
      */
     private void resetIfOverrun(List<OpenStream> ahead) {
         if (!room.isOverrun()) return;

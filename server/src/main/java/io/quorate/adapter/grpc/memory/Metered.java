@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the bytes of one call. A request counts from its first byte on. If there is no room for
- * the next one, the service that handles the call is told once to end it.
+ * Counts the bytes of one call. A request counts from its first byte on. If there is no memory for
+ * the next one, the service that handles the call is notified once to end it.
  */
 public final class Metered extends ServerStreamTracer {
 
@@ -63,7 +63,7 @@ public final class Metered extends ServerStreamTracer {
     }
 
     /**
-     * Sets what ends the call if there is no room for what it sends.
+     * Sets what ends the call if there is no memory for what it sends.
      *
      * @param end called on the loop, after everything that arrived so far was handled
      */
@@ -71,7 +71,7 @@ public final class Metered extends ServerStreamTracer {
         whenTooMuch = end;
     }
 
-    /** Has the service end the call, because there is no room for what it sends. On the loop. */
+    /** Has the service end the call, because there is no memory for what it sends. On the loop. */
     void refuseNow() {
         if (!isTooMuch) memory.requests().refuse();
         isTooMuch = true;
@@ -83,7 +83,7 @@ public final class Metered extends ServerStreamTracer {
         return held.get();
     }
 
-    /** Whether there was no room for the last bytes. */
+    /** Whether there was no memory for the last bytes. */
     boolean isTooMuch() {
         return isTooMuch;
     }

@@ -39,12 +39,12 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
         return new OpenStream(connection.pipeline().context(http), http, newest);
     }
 
-    /** Whether the call's end has left. gRPC then drops whatever the client still sends. */
+    /** Whether the call's end was sent. gRPC then drops whatever the client still sends. */
     boolean isEnded() {
         return !stream.state().localSideOpen();
     }
 
-    /** Whether answers wait until the client accepts them. */
+    /** Whether responses wait until the client accepts them. */
     boolean hasAnswers() {
         return http.connection().remote().flowController().hasFlowControlled(stream);
     }
@@ -60,7 +60,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
     }
 
     /**
-     * Ends the call. The service sees it as cancelled, and the client learns that it has asked for
+     * Resets the stream. The service sees it as cancelled, and the client learns that it has asked for
      * too much.
      */
     void end() {

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the bytes of all requests that have arrived, whole or in part, and are not answered.
+ * Limits the memory of requests under overload. It counts the bytes of all requests that have arrived, whole or in part, and have no response yet.
  * Beyond the maximum, further requests are refused. So the sum may exceed it by one message. Safe
  * to share between threads.
  */
@@ -25,8 +25,8 @@ public final class RequestBytes {
     }
 
     /**
-     * Adds bytes. Returns false if there was no room for them; they count nevertheless until they
-     * are given back.
+     * Adds bytes. Returns false if they exceed the budget; they count nevertheless until they
+     * are released.
      */
     public boolean take(long bytes) {
         return held.addAndGet(bytes) <= bytesMax;

@@ -51,7 +51,7 @@ public final class RequestStreams implements ServerInterceptor {
         if (requests != null) requests.refuseRest();
     }
 
-    /** What has come of a refused stream's next request. gRPC keeps it until it is complete. */
+    /** The bytes received of a refused stream's next request. gRPC keeps it until it is complete. */
     long refusedBytes(OpenStream stream) {
         Requests<?> requests = open.get(stream);
         return requests != null && requests.metered.isTooMuch() ? requests.metered.held() : 0;

@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends calls whose clients do not read their answers, if these keep other clients from getting
- * theirs. As long as there is room for all, clients may take their time. On the loop.
+ * Ends calls whose clients do not read their responses, if these keep other clients from getting
+ * theirs. As long as there is memory for all, clients may take their time. On the loop.
  */
 public final class UnreadAnswers {
 
     /** How often to check which clients read. */
     public static final long LOOK_MILLIS = 1_000;
 
-    /** How long a client may read nothing while there is no room. */
+    /** How long a client may read nothing while the response budget is used up. */
     private static final long UNREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** How much more a stream's client would accept, and since when this number is the same. */
+    /** How much more a stream's client would accept, and since when this number has not changed. */
     private record Seen(int window, long sinceNanos) {}
 
     private final Connections connections;
@@ -36,7 +36,7 @@ public final class UnreadAnswers {
         this.room = room;
     }
 
-    /** Time has passed. */
+    /** Checks for clients that do not read. Called periodically. */
     public void look(long nowNanos) {
         if (room.hasRoom()) {
             waiting = new HashMap<>();

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Translates the messages of Paxos. It refuses what has no form, and the engine checks the numbers.
+ * Translates the messages of Paxos. It refuses malformed messages, and the engine checks the numbers.
  */
 public final class PaxosCodec implements PeerCodec {
 

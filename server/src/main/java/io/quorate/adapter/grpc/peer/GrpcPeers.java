@@ -79,7 +79,7 @@ public final class GrpcPeers implements Outbox {
      * @param arrivals knows the status of this node's engine, and takes changes of the members
      * @param clusterVersion the version that every member has to support; called on the loop
      * @param belonging decides whether this node may exchange messages with its peers
-     * @param listener learns about the links
+     * @param listener is notified of link events
      * @param movedTo the new peer addresses of members that have moved, according to the operator;
      *     this node may be among them
      */
@@ -215,7 +215,7 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * A peer has told its peer address. This node's log may lack the peer or its move. Then this
+     * A peer has advertised its peer address. This node's log may lack the peer or its move. Then this
      * node can only answer at this address, and must answer to get the rest of the log.
      */
     void met(NodeId peer, String address) {
@@ -234,7 +234,7 @@ public final class GrpcPeers implements Outbox {
         moves.cameBack(peer, from, to);
     }
 
-    /** Finds or makes the link to a peer that has told an address; empty if that is invalid. */
+    /** Finds or makes the link to a peer that has advertised an address; empty if that is invalid. */
     private Optional<PeerLink> linkTo(NodeId peer, String address) {
         if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
         return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isFit(address));

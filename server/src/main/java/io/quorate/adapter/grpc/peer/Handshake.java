@@ -21,7 +21,7 @@ final class Handshake {
     private static final int PROTOCOL = 1;
 
     /**
-     * The end of an objection to another data directory. Members of all releases use these words,
+     * The end of the refusal of a node with another data directory. Members of all releases use these words,
      * and look for them.
      */
     private static final String WITHOUT_ITS_DATA =
@@ -173,8 +173,7 @@ final class Handshake {
     }
 
     /**
-     * Whether a node surely was removed. An unknown node may be a new member of which this node has
-     * not heard yet.
+     * Whether a node surely was removed. An unknown node may be a new member that this node does not know yet.
      */
     private boolean isRemoved(NodeId node) {
         EngineStatus now = status.get();

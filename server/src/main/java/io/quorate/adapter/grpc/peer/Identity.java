@@ -12,7 +12,7 @@ import io.quorate.core.NodeId;
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
- * @param storesMax for how many groups and rings its limits have room; 0 for any number
+ * @param storesMax for how many groups and rings its limits suffice; 0 for any number
  */
 public record Identity(
         long clusterId,

@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc.peer;
 
-/** A peer's message that has no meaning. The node drops it, logs it and goes on. */
+/** A peer's message that cannot be decoded. The node drops it, logs it and goes on. */
 public final class MalformedMessage extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
 /**
- * The members that came back at another address than the one in the log. The leader writes their
+ * Tracks the members that came back at a different address from the one in the log. The leader writes their
  * new addresses into the log. Owned by the loop.
  */
 final class Moves {
@@ -49,7 +49,7 @@ final class Moves {
         this.arrivals = arrivals;
     }
 
-    /** A member has said where it is. */
+    /** A member has announced its new address. */
     void cameBack(NodeId member, String from, String to) {
         moves.put(member, new Move(from, to));
     }
@@ -60,7 +60,7 @@ final class Moves {
     }
 
     /**
-     * If this node leads, writes what the log lacks into the log, now and then.
+     * If this node leads, writes what the log lacks into the log, periodically.
      *
      * @param isThere whether a member was found at an address that all members can dial
      */
@@ -77,7 +77,7 @@ final class Moves {
     }
 
     /**
-     * Forgets moves that the log has, so that they do not undo a later change back to the old
+     * Removes moves that the log has, so that they do not undo a later change back to the old
      * address, and those of nodes that are no members.
      */
     private void forgetDone(Members committed) {
@@ -99,7 +99,7 @@ final class Moves {
         }
         boolean areFree = false;
         while (!areFree) {
-            // A member that stays may keep the new address of another one taken.
+            // A member that stays may still occupy the new address of another one.
             areFree = !missing.entrySet().removeIf(move -> isTaken(move, missing, members));
         }
         return Collections.unmodifiableSortedMap(missing);
@@ -113,7 +113,7 @@ final class Moves {
                 .anyMatch(move.getValue()::equals);
     }
 
-    /** The next check follows in any case, so a refusal needs no repetition. */
+    /** The next check follows in any case, so a refusal needs no retry. */
     private record Answer(SortedMap<NodeId, String> addresses) implements ChangeAnswer {
 
         @Override

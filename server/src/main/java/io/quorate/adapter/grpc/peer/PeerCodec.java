@@ -16,7 +16,7 @@ public interface PeerCodec {
     /**
      * The message of a wire form.
      *
-     * @throws MalformedMessage if it is forged, damaged or of another engine
+     * @throws MalformedMessage if it is forged, corrupt or of another engine
      */
     PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage;
 }

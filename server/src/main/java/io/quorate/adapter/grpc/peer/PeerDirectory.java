@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What peers have told about themselves. Owned by the loop. */
+/** What peers have reported about themselves. Owned by the loop. */
 public final class PeerDirectory {
 
     private final long clusterId;
@@ -27,7 +27,7 @@ public final class PeerDirectory {
 
     /**
      * @param clusterId the cluster of the peers
-     * @param listener learns about the links
+     * @param listener is notified of link events
      */
     PeerDirectory(long clusterId, PeerListener listener) {
         this.clusterId = clusterId;
@@ -56,7 +56,7 @@ public final class PeerDirectory {
         return incarnations.getOrDefault(peer, 0L);
     }
 
-    /** A peer has told the highest cluster version that it supports. */
+    /** A peer has reported the highest cluster version that it supports. */
     void understands(NodeId peer, int clusterVersion) {
         clusterVersions.put(peer, clusterVersion);
     }
@@ -73,8 +73,7 @@ public final class PeerDirectory {
     }
 
     /**
-     * For how many groups and rings a node has room, as it has last told; the highest possible
-     * value if it has not.
+     * How many groups and rings a node can hold, as it last reported; the highest possible value if it has not.
      */
     public int storesMax(NodeId node) {
         return storesMax.getOrDefault(node, Integer.MAX_VALUE);

@@ -83,8 +83,8 @@ final class PeerLink {
     /**
      * @param places where the peer may be; at least one address is known
      * @param dialling makes a channel to an address
-     * @param isItself whether the peer may have a data directory of this number
-     * @param hello asked for each connection
+     * @param isItself whether an incarnation (the number of a data directory) may be the peer's
+     * @param hello called for each connection
      */
     PeerLink(
             NodeId peer,
@@ -134,7 +134,7 @@ final class PeerLink {
         if (places.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
 
-    /** The peer has named its address. A connection on which it has answered stays. */
+    /** The peer has advertised its address. A connection on which it has answered stays. */
     void isToldAt(Address address) {
         if (places.toldAt(address)) streamBeside(address).ifPresent(Stream::endUnlessWelcome);
     }
@@ -248,7 +248,7 @@ final class PeerLink {
         else loop.execute(heard);
     }
 
-    /** One attempt at a stream. It passes everything that it hears to the loop. */
+    /** One attempt at a stream. It passes all its events to the loop. */
     private final class Stream implements ClientResponseObserver<PeerFrame, PeerWelcome> {
 
         private final Address to;
@@ -318,7 +318,7 @@ final class PeerLink {
         }
 
         /**
-         * Sends a ping unless one is still under way. Whole seconds usually fall on a heartbeat.
+         * Sends a ping unless one is still in flight. Whole seconds usually fall on a heartbeat.
          */
         private void ping() {
             if (!isCurrent(this)) return;

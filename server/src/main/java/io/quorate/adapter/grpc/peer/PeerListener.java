@@ -2,7 +2,7 @@ package io.quorate.adapter.grpc.peer;
 
 import io.quorate.core.NodeId;
 
-/** Learns about the links to the peers. Called on the loop. */
+/** Is notified of events on the links to the peers. Called on the loop. */
 public interface PeerListener {
 
     /** A listener that ignores everything. */

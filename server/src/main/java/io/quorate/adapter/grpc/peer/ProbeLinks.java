@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the links do for the failure detector. They know which members understand probes, lend it
+ * Connects the peer links to the SWIM failure detector. The links know which members understand probes, lend it
  * the addresses that gRPC has resolved and the handshake has proved, and carry its messages where
  * datagrams do not pass. Owned by the loop.
  */
@@ -32,7 +32,7 @@ public final class ProbeLinks {
         /** A message has come on a link. */
         void received(ByteBuffer message);
 
-        /** What it believes about a node. */
+        /** Its verdict on a node. */
         Verdict on(NodeId peer);
     }
 
@@ -73,7 +73,7 @@ public final class ProbeLinks {
         }
     }
 
-    /** The linked nodes that have just sent something else than a probe. */
+    /** The linked nodes that have just sent something other than a probe. */
     public List<NodeId> heardWithin(long nanos) {
         long now = System.nanoTime();
         heardNanos.values().removeIf(heard -> now - heard > nanos);
@@ -90,7 +90,7 @@ public final class ProbeLinks {
         if (open.containsKey(peer)) open.get(peer).sendProbe(ByteString.copyFrom(message));
     }
 
-    /** What the detector believes about a node. */
+    /** The detector's verdict on a node. */
     public Verdict on(NodeId peer) {
         return prober.map(detector -> detector.on(peer)).orElse(Verdict.UNKNOWN);
     }

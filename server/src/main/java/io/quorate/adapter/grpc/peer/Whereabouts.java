@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a peer may be: at its address in the log, where it has moved, or where its hello says it
- * is. An address only says where to dial. The handshake proves who answers there. Owned by the
+ * The candidate addresses of a peer: the one in the log, the one that it has moved to, and the one that its hello advertises. An address only says where to dial. The handshake proves who answers there. Owned by the
  * loop.
  */
 final class Whereabouts {
@@ -19,7 +18,7 @@ final class Whereabouts {
      */
     private static final long PATIENCE_MILLIS = 500;
 
-    /** The patience doubles so often at most, for slow networks. */
+    /** The timeout doubles at most this many times, for slow networks. */
     private static final int DOUBLINGS_MAX = 5;
 
     private Optional<Address> moved = Optional.empty();
@@ -34,7 +33,7 @@ final class Whereabouts {
         turn = all().indexOf(address);
     }
 
-    /** The log has this address. Returns whether that is news. */
+    /** The log has this address. Returns whether it is new. */
     boolean loggedAt(Address address) {
         if (logged.equals(Optional.of(address))) return false;
         logged = Optional.of(address);
@@ -43,7 +42,7 @@ final class Whereabouts {
     }
 
     /**
-     * The peer has named this address as its own. Returns whether that is news. A node that listens
+     * The peer has advertised this address as its own. Returns whether it is new. A node that listens
      * on all interfaces may name a loopback address, which is of no use on other machines.
      */
     boolean toldAt(Address address) {
@@ -58,7 +57,7 @@ final class Whereabouts {
         return Stream.of(moved, logged, told).flatMap(Optional::stream).distinct().toList();
     }
 
-    /** Whether nobody knows where the peer may be. */
+    /** Whether no address of the peer is known. */
     boolean areUnknown() {
         return all().isEmpty();
     }

@@ -15,8 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Refuses a write that may have waited in a socket past its deadline, because the process stood
- * still. Its timeout begins only when it is read, so it looks fresh. But its client may have given
+ * Refuses a write that may have waited in a socket past its deadline, because the process was paused. Its timeout begins only when it is read, so it looks fresh. But its client may have given
  * it up and written something newer, which it would undo, here or at the leader. On the loop.
  */
 public final class ExpiredWriteFilter implements ServerInterceptor {

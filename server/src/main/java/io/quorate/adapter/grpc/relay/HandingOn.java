@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Hands calls that only the leader takes on to the leader. So clients can use the cluster through
+ * Forwards to the leader the calls that only the leader accepts. So clients can use the cluster through
  * any member, even if they cannot reach the leader. Clients that look for the leader themselves ask
  * for a refusal instead. On the loop.
  */
@@ -114,15 +114,15 @@ public final class HandingOn implements ServerInterceptor {
     }
 
     /**
-     * Hands on no more calls, and ends each stream after the leader's answers to what it has got. A
-     * stream would otherwise go on until this node cuts it, with writes on their way.
+     * Forwards no more calls, and ends each stream after the leader's responses to what it has got. A
+     * stream would otherwise go on until this node cuts it, with writes in flight.
      */
     public void stop() {
         isStopping = true;
         List.copyOf(streams).forEach(stream -> stream.cutShort(new Failure.ShuttingDown()));
     }
 
-    /** A call that this node keeps or hands on when its first message has come. */
+    /** A call that this node serves itself or forwards, once its first message has arrived. */
     private final class Undecided<Q, A> extends ServerCall.Listener<Q> {
 
         private final ServerCall<Q, A> call;
@@ -185,7 +185,7 @@ public final class HandingOn implements ServerInterceptor {
                 && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);
     }
 
-    /** A call whose first message was asked for before its handler asks. */
+    /** A call whose first message was requested before its handler requests any. */
     private static final class AskedOnce<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private int ahead = 1;

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections on which this node hands clients' calls on to leaders. All groups with the same
+ * The connections on which this node forwards clients' calls to leaders. All groups with the same
  * leader share one. It leads to the leader's peer address, because members always reach each other
  * there. The members' own messages have another connection, because large requests would delay
  * them. Owned by the loop.
@@ -33,8 +33,8 @@ public final class LeaderLine {
 
     /**
      * Some calls wait at the leader for long, such as those for a lock. If the leader has been
-     * silent for this long, this node asks whether it is still there. Otherwise a client would wait
-     * for a machine that has vanished. gRPC does not ask more often.
+     * silent for this long, this node pings it. Otherwise a client would wait
+     * for a machine that has vanished. gRPC does not ping more often.
      */
     private static final long SILENCE_SECONDS_MAX = 10;
 
@@ -52,7 +52,7 @@ public final class LeaderLine {
     private final Map<NodeId, Open> open = new TreeMap<>();
 
     /**
-     * @param buffers for answers on their way to clients
+     * @param buffers for responses on their way to clients
      */
     public LeaderLine(EventLoop loop, ByteBufAllocator buffers) {
         this.loop = loop;
@@ -91,7 +91,7 @@ public final class LeaderLine {
         return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Way::channel);
     }
 
-    /** Calls that are under way end by themselves. */
+    /** Calls that are in flight end by themselves. */
     public void close() {
         open.values().forEach(old -> old.way().channel().shutdown());
         open.clear();

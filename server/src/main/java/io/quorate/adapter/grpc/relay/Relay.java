@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Passes one client's messages to the leader, and the leader's answers back. Each side is read only
+ * Forwards one client's messages to the leader, and the leader's responses back. Each side is read only
  * as fast as the other takes messages. The client gets the leader's refusals unchanged. On the
  * loop.
  *
@@ -57,10 +57,10 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
     /** Whether the leader may still get messages. */
     private boolean isOpen = true;
 
-    /** Why this node hands on no more of the stream. */
+    /** Why this node forwards no more of the stream. */
     private Optional<Failure> cutShortBy = Optional.empty();
 
-    /** Begins to relay a call whose first message was asked for. */
+    /** Begins to forward a call whose first message was already requested. */
     Relay(
             EventLoop loop,
             ServerCall<Q, A> client,
@@ -122,14 +122,14 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
         isOpen = false;
         isCancelled = true;
         leader.cancel(why, null);
-        // If the connection has ended, cancelling does nothing, and unread answers keep their
+        // If the connection has ended, cancelling does nothing, and unread responses keep their
         // buffers.
         leader.request(Integer.MAX_VALUE);
     }
 
     /**
-     * Hands on nothing more of a stream. The client may be refused only after the leader's answers
-     * to everything before, because it takes what has no answer for not done.
+     * Forwards nothing more of a stream. The client may be refused only after the leader's responses
+     * to everything before, because it treats an operation without a response as not done.
      */
     void cutShort(Failure why) {
         if (!isOpen) return;
@@ -201,7 +201,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * What a client learns if the leader has not answered. A stream ends without a type: its
-     * clients take a typed end as the word that nothing else of the stream was done.
+     * clients take a typed end as a promise that nothing else of the stream was done.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
@@ -240,7 +240,7 @@ final class Relay<Q, A> extends ServerCall.Listener<Q> {
         }
     }
 
-    /** Learns whether anything of a call has left for the leader. */
+    /** Records whether any part of a call was sent to the leader. */
     private static final class Departure extends ClientStreamTracer.Factory {
 
         private volatile boolean hasLeft;

@@ -1,6 +1,6 @@
 /**
  * Translates the messages of {@code replica.snapshot} to {@code quorate.peer.v1} and back, for
- * every consensus engine, and refuses bytes that stand for no message. Start reading at {@link
+ * every consensus engine, and refuses malformed messages. Start reading at {@link
  * io.quorate.adapter.grpc.snapshot.SnapshotCodec}.
  */
 package io.quorate.adapter.grpc.snapshot;

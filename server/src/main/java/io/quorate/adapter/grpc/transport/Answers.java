@@ -4,12 +4,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** Sends answers to calls. It drops an answer if the call was cancelled in the meantime. */
+/** Sends responses to calls. It drops a response if the call was cancelled in the meantime. */
 public final class Answers {
 
     private Answers() {}
 
-    /** Runs the checks of a request, and answers the call with their objection if there is one. */
+    /** Runs the checks of a request, and fails the call with the status that they throw, if any. */
     public static void checked(StreamObserver<?> responses, Runnable request) {
         try {
             request.run();

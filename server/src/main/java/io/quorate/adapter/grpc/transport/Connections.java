@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits the connections of one listener. Each costs a file descriptor, and the store must always
+ * Tracks and limits the connections of one listener. Each costs a file descriptor, and the store must always
  * find a free one. A connection beyond the limit is closed at once. Owned by the loop, but any
- * thread may read the figures.
+ * thread may read the counts.
  */
 public final class Connections extends ChannelInboundHandlerAdapter {
 

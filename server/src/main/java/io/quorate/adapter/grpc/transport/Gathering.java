@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Copies the small buffers between two flushes into one. HTTP/2 writes five buffers for one small
- * answer. Without this, a flush of thirty answers would give the kernel a list of 150 pieces, and
+ * Coalesces the small writes between two flushes into one buffer. HTTP/2 writes five buffers for one small response. Without this, a flush of thirty responses would give the kernel a list of 150 pieces, and
  * keep an entry and a promise for each.
  *
  * <p>The promise of a write completes when the buffer with its copy was written.
@@ -21,10 +20,10 @@ public final class Gathering extends ChannelOutboundHandlerAdapter {
     /** Larger buffers are passed on as they are. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
-    /** A gathered buffer begins small, because a full socket may keep one for each flush. */
+    /** A coalesced buffer begins small, because a full socket may keep one for each flush. */
     private static final int FIRST_BYTES = 512;
 
-    /** The greatest size of a gathered buffer. */
+    /** The greatest size of a coalesced buffer. */
     private static final int GATHERED_BYTES_MAX = 32 << 10;
 
     private ByteBuf gathered;

@@ -6,13 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a server and its clients find out whether the other end of a silent connection is still
- * there. Otherwise the connections of vanished machines would keep their file descriptors, watches
- * and answers.
+ * The keepalive settings, by which a server and its clients find out whether the other end of a silent connection is still
+ * there. Otherwise the connections of vanished machines would keep their file descriptors, watches and responses.
  *
- * @param silence if a client or a member has been silent for this long, the server asks
- * @param answer how long the server then waits for an answer before it closes the connection
- * @param between how often a client may ask, even without an open call
+ * @param silence if a client or a member has been silent for this long, the server pings it
+ * @param answer how long the server then waits for a response before it closes the connection
+ * @param between how often a client may ping, even without an open call
  */
 public record KeepAlive(Duration silence, Duration answer, Duration between) {
 
@@ -20,8 +19,8 @@ public record KeepAlive(Duration silence, Duration answer, Duration between) {
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
-     * An overloaded member reads its clients in turn, so an answer can lie unread for a long time.
-     * gRPC does not know that. So it only asks, and {@link Silence} closes the connection.
+     * An overloaded member reads its clients in turn, so a response can lie unread for a long time.
+     * gRPC does not know that. So it only pings, and {@link Silence} closes the connection.
      */
     public static final KeepAlive OF_CLIENTS =
             new KeepAlive(USUAL.silence, Duration.ofDays(1), USUAL.between);

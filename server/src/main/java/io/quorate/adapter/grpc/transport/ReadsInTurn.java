@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Shares the event loop among clients. One pass of the loop reads every connection that has sent
+ * Shares the event loop fairly among clients under overload. One pass of the loop reads every connection that has sent
  * something, and heartbeats of other members wait for its end. So while clients send more than a
  * short pass can take, each waits until it is read again, in turn. Owned by the loop.
  */
@@ -26,7 +26,7 @@ public final class ReadsInTurn {
 
     /**
      * While clients wait, reading them gets at least this part of the loop's time. Otherwise a loop
-     * that is slow for other reasons would read each client so seldom that it takes it for gone.
+     * that is slow for other reasons would read each client so seldom that it considers the client gone.
      */
     private static final int PART_OF_LOOP = 4;
 
@@ -54,7 +54,7 @@ public final class ReadsInTurn {
         return new Turn();
     }
 
-    /** Plans the next pass: those who waited longest, as many as took its time when last read. */
+    /** Plans the next pass. It resumes the connections that have waited longest, as many as fit into the pass by the time that their last reads took. */
     private void endPass() {
         isEndPlanned = false;
         spentNanos = 0;
@@ -74,7 +74,7 @@ public final class ReadsInTurn {
         loop.schedule(this::endPass, 1, TimeUnit.MILLISECONDS);
     }
 
-    /** When one connection is read. */
+    /** Controls when one connection is read. */
     private final class Turn extends ChannelInboundHandlerAdapter {
 
         /** Allocates what is read, one buffer at a time unless the client has waited. */

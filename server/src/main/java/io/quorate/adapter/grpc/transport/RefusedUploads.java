@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 /**
  * Tells a client to stop sending a request that is refused already (RFC 9113, 8.1). gRPC would let
  * it send the rest. A client that tries again would then pile up requests in its own memory, and
- * the overloaded member would have to read them all. The reset follows the call's answers and its
+ * the overloaded member would have to read them all. The reset follows the call's responses and its
  * end, so the client keeps these. One for each connection; on the loop.
  */
 public final class RefusedUploads extends ChannelInboundHandlerAdapter {

@@ -7,7 +7,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes the connection of a client that sends nothing, not even the answer to a ping. The time in
+ * Closes the connection of a client that sends nothing, not even the response to a ping. The time in
  * which the client waits for {@link ReadsInTurn} does not count. On the loop.
  */
 public final class Silence extends IdleStateHandler {

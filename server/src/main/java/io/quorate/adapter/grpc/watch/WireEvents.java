@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The wire form of events. Watches of the same key get the same event one after the other, so it is
+ * Caches the wire form of watch events. Watches of the same key get the same event one after the other, so it is
  * encoded only once if little else comes in between. All groups of a node share one. On the loop.
  */
 public final class WireEvents {
 
-    /** The heap of a kept event beside its key and values: both its forms, and its place here. */
+    /** The heap of a cached event beside its key and values: both its forms, and its map entry. */
     private static final int OBJECT_BYTES = 640;
 
     private record Shown(ChangeId change, boolean hasPrevious) {}

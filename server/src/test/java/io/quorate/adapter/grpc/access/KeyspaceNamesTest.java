@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The replica is the test: it serves reads when it wants to. */
+/** The test plays the replica, and decides when reads are served. */
 class KeyspaceNamesTest {
 
     private static final Standing STANDING = new Standing(1, new Floor(0, 0));

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A replica that does in one turn all that waits, or turns it away. */
+/** A fake replica that handles or refuses all waiting requests in one turn. */
 public final class PipelineTurns implements Arrivals {
 
     public final List<Arrival> waiting = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class PipelineTurns implements Arrivals {
     public boolean refusesNext;
     public boolean confirmsReads = true;
 
-    /** How many changes follow each write in its batch, as far as its answer can tell. */
+    /** How many changes follow each write in its batch, as far as its response can tell. */
     public int changesBehind;
 
     private KeyValueMachine state;

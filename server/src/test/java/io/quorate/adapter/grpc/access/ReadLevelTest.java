@@ -56,7 +56,7 @@ final class ReadLevelTest {
         return Token.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST).afterWrite(written);
     }
 
-    /** It has not heard yet what there is, and would say that there is nothing. */
+    /** It has received no data yet, and would report that there are no keys. */
     @Test
     void aMemberWithoutAStateAnswersNobody() {
         List<Failure> failures = new ArrayList<>();

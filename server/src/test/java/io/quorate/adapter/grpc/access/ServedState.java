@@ -22,7 +22,7 @@ import io.quorate.replica.watch.WatchSignal;
 
 import java.util.concurrent.TimeUnit;
 
-/** What is behind the services of a leader. Nothing happens but in the turns that a test gives. */
+/** The state and fake replica behind a leader's services. Things happen only in the turns that a test runs. */
 public final class ServedState {
 
     private static final long ROOM_BYTES = 1_000;

@@ -33,7 +33,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
-/** What a server believes of a token, and that it reads it as the client's rules do. */
+/** How a server validates a token, and that it follows the same rules as the client. */
 final class SessionTokenTest {
 
     private static final long CLUSTER = 0xC1057E4L;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** What a request says is judged before it becomes a command: a wrong one is its caller's fault. */
+/** A request is validated before it becomes a command, because an invalid one is its caller's fault. */
 final class KvRequestsTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -65,7 +65,7 @@ final class KvRequestsTest {
         assertInvalid(put(numbered.setLowestUnanswered(1).setClientId(OVER)));
     }
 
-    /** A session would not see the write else that it was told is done. */
+    /** Otherwise a session would not see a write that was reported as done. */
     @Test
     void anErrorThatSaysDoneHasAReceipt() {
         var write = requests.put(1, put(RequestContext.newBuilder()).build());

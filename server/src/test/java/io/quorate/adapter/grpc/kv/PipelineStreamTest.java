@@ -43,7 +43,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Streams of batches before a state machine that takes turns when it is told to. */
+/** Streams of batches against a state machine whose turns the test runs. */
 final class PipelineStreamTest {
 
     private static final int MIB = 1 << 20;
@@ -202,7 +202,7 @@ final class PipelineStreamTest {
         assertEquals(2, state.revision());
     }
 
-    /** The client sends the first again: done after the second, it would stay. */
+    /** The client retries the first write, which would then overwrite the second. */
     @Test
     void whatIsOnItsWayBehindARefusedWriteIsNotDone() {
         var client = new PipelineClient(pipelines);
@@ -215,7 +215,7 @@ final class PipelineStreamTest {
         assertEquals(0, state.revision());
     }
 
-    /** Whether the first is done is open: a later leadership must not do the second before it. */
+    /** The outcome of the first write is unknown, so a later leadership must not do the second before it. */
     @Test
     void nothingIsDoneBehindAWriteWhoseLeadershipIsOver() {
         var client = new PipelineClient(pipelines);
@@ -228,7 +228,7 @@ final class PipelineStreamTest {
         assertEquals(1, state.revision());
     }
 
-    /** What would be sent again later could be done behind its successors. */
+    /** A retried operation could take effect after its successors. */
     @Test
     void whatTheLogObjectsToIsNoMatterOfTime() {
         var client = new PipelineClient(pipelines);

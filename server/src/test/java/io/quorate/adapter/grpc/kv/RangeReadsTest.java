@@ -107,7 +107,7 @@ class RangeReadsTest {
         }
     }
 
-    /** At a member that has room for its view, and would keep it for a while. */
+    /** At a member that has capacity for its view, and would keep it for a while. */
     @Test
     void aRangeEndsWithItsCall() {
         var served = new ServedState();

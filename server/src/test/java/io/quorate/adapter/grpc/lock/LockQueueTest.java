@@ -84,7 +84,7 @@ class LockQueueTest {
         }
     }
 
-    /** A name that another begins with, keys that a lease's number is not the whole rest of. */
+    /** Covers a name that is a prefix of another, and keys that have more than a lease's number after the name. */
     @Test
     void onlyItsOwnPlacesAreInAQueue() {
         enter(queue("jobs/a"), 1, ANY);

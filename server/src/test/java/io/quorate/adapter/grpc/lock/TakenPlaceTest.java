@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What whoever waits in a queue is told when it cannot wait on. */
+/** The error that a waiter in a queue gets when its wait has to end. */
 final class TakenPlaceTest {
 
     private final List<Throwable> told = new ArrayList<>();

@@ -45,7 +45,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A stream of requests before a server with little memory for them. */
+/** A stream of requests to a server with little memory for them. */
 final class BoundingTest {
 
     private static final int BYTES_MAX = 50_000;
@@ -145,7 +145,7 @@ final class BoundingTest {
         assertEquals(7, detail.getReceipt().getRevision());
     }
 
-    /** gRPC never frees the buffer of a unary answer unless the call is closed after it. */
+    /** gRPC never frees the buffer of a unary response unless the call is closed after it. */
     @Test
     void aUnaryAnswerLeavesOnlyWithTheEndOfItsCall() {
         var call = new ClosedOnce();

@@ -74,7 +74,7 @@ final class EarlyRequestsTest {
         loop.close();
     }
 
-    /** Asks for no batch. If it is to end a stream, it first has an answer to give. */
+    /** Asks for no batch. If it is to end a stream, it first has a response to give. */
     private final class Busy extends KvGrpc.KvImplBase {
         @Override
         public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> answers) {

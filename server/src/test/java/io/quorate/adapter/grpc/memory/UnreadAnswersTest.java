@@ -26,7 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A client with a long answer, at a member without room for answers. */
+/** A client with a long response, at a member whose response budget is used up. */
 @Timeout(60)
 final class UnreadAnswersTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The members of a log, as it may hold them: an earlier version let in whom nobody can dial. */
+/** The members of a log, as it may hold them: an earlier version admitted addresses that nobody can dial. */
 class GrpcPeersTest {
 
     /** Nobody says hello, and this node does not lead. */

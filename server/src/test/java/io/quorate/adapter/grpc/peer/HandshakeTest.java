@@ -82,7 +82,7 @@ final class HandshakeTest {
         assertEquals(Optional.empty(), atN1.whyNotWelcome(handshake(N2, 22, 7).helloTo(N1)));
     }
 
-    /** A release from before there were versions says nothing, and understands the first. */
+    /** A release from before there were versions reports none, and supports the first. */
     @Test
     void aReleaseThatDoesNotUnderstandTheClusterIsRefused() {
         UnaryOperator<Hello.Builder> old = Hello.Builder::clearClusterVersion;
@@ -91,7 +91,7 @@ final class HandshakeTest {
         assertEquals("", objectionTo(old));
     }
 
-    /** This node was added after it, or forgot whom it met: the log knows. */
+    /** This node was added after it, or has lost its record of the peers, but the log has the incarnation. */
     @Test
     void aMemberThatLostItsDiskIsRefusedByANodeThatNeverMetIt() {
         status = committedUpTo(5, OptionalLong.of(22));
@@ -133,7 +133,7 @@ final class HandshakeTest {
         assertEquals(Optional.empty(), atN1.whyNotWelcome(handshake(N3, 33, 7).helloTo(N1)));
     }
 
-    /** It may come back when there is room. */
+    /** It may come back when there is free space. */
     @Test
     void aNewNodeIsRefusedWhileTheDiskIsTooFullToRememberIt() {
         diskFailure = Optional.of(new IOException("No space left on device"));

@@ -61,7 +61,7 @@ final class MovedPeerTest {
                     new PeerDirectory(0, new Finding()),
                     new Belonging(new NodeId("n1"), new Footing.Sure(), Members.NONE, 0, _ -> {}));
 
-    /** Is told on the loop when the peer has answered. */
+    /** Is notified on the loop when the peer has answered. */
     private final class Finding implements PeerListener {
 
         @Override

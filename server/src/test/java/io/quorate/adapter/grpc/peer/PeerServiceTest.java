@@ -38,7 +38,7 @@ final class PeerServiceTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
 
-    /** What the replica hears, but for the hellos. */
+    /** What the replica receives, except for the hellos. */
     private final List<Arrival> heard = new ArrayList<>();
 
     private final PeerService service =
@@ -148,7 +148,7 @@ final class PeerServiceTest {
         assertEquals(List.of(), call.answers);
     }
 
-    /** Otherwise the answers to a peer that reads nothing would fill the memory. */
+    /** Otherwise the responses to a peer that reads nothing would fill the memory. */
     @Test
     void pingsAreAnsweredAsLongAsSomebodyReads() {
         stream.onNext(hello());

@@ -28,7 +28,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Real calls to a member that has just stood still for ten minutes. */
+/** Real calls to a member that has just been paused for ten minutes. */
 final class ExpiredWriteFilterTest {
 
     private final AtomicInteger served = new AtomicInteger();

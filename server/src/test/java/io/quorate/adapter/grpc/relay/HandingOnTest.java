@@ -42,7 +42,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A follower with little memory for requests, which hands streams on to a leader. */
+/** A follower with little memory for requests, which forwards streams to a leader. */
 final class HandingOnTest {
 
     private static final int BYTES_MAX = 2_000;

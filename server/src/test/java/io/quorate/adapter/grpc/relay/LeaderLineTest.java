@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.OptionalLong;
 
-/** A follower's line to whoever leads. No call is made on it. */
+/** A follower's channel to the leader. No call is made on it. */
 final class LeaderLineTest {
 
     private final OneLoop loop = new OneLoop();

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a relay must do so that gRPC frees the buffers of a call to the leader. */
+/** What a forwarded call must do so that gRPC frees the buffers of a call to the leader. */
 final class RelayTest {
 
     private final OneLoop loop = new OneLoop();

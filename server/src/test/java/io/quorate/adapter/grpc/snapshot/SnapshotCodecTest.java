@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Snapshots' messages come back from the wire; what can stand for none is refused. */
+/** Snapshot messages survive a round trip, and malformed ones are refused. */
 class SnapshotCodecTest {
 
     private static final Bytes ID = Bytes.wrap(new byte[32]);

@@ -54,7 +54,7 @@ final class KeepAliveTest {
             socket.getOutputStream().write(frame.array());
         }
 
-        /** Asks whether the server is there. */
+        /** Pings the server. */
         void ping() throws IOException {
             send(PING, Long.BYTES);
         }
@@ -101,7 +101,7 @@ final class KeepAliveTest {
         }
     }
 
-    /** The Java client asks every 10 s, and so does a member that hands calls on. */
+    /** The Java client pings every 10 s, and so does a member that forwards calls. */
     @Test
     void clientsMayAskAsOftenAsTheyDo() {
         assertTrue(KeepAlive.USUAL.between().compareTo(Duration.ofSeconds(10)) < 0);

@@ -1,0 +1,7 @@
+/**
+ * {@code kvctl shell}: runs many commands over the same connections. This package must not know
+ * {@code Kvctl}, which passes in a {@code Shell.Runner}.
+ *
+ * <p>Start reading at {@code Shell}.
+ */
+package io.quorate.cli.shell;

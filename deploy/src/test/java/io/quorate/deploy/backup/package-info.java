@@ -1,0 +1,2 @@
+/** Tests backup, restore, export and import. */
+package io.quorate.deploy.backup;

@@ -1,0 +1,2 @@
+/** Tests the release archive, shell completion, and starts that {@code kvd} must refuse. */
+package io.quorate.deploy.install;

@@ -1,0 +1,2 @@
+/** Tests that members survive overload and random requests. */
+package io.quorate.deploy.overload;

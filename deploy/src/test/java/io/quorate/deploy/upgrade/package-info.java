@@ -1,0 +1,2 @@
+/** Tests upgrades, downgrades, and data that earlier releases wrote. */
+package io.quorate.deploy.upgrade;
