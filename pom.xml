@@ -22,9 +22,11 @@
     <module>proto</module>
     <module>client-cli/client</module>
     <module>client-cli/testkit</module>
+    <module>client-cli/checkers</module>
     <module>client-cli</module>
     <module>server</module>
     <module>deploy</module>
+    <module>deploy/it</module>
   </modules>
 
   <properties>
@@ -125,6 +127,17 @@
         <groupId>io.quorate</groupId>
         <artifactId>quorate-testkit</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-checkers</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-checkers</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>

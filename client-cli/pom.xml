@@ -10,17 +10,21 @@
   </parent>
 
   <artifactId>quorate-client-cli</artifactId>
-  <name>Quorate: kvctl and the checkers</name>
+  <name>Quorate: kvctl</name>
 
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-proto</artifactId>
     </dependency>
-    <!-- Programs that depend on this artifact for the Java client get it so. -->
+    <!-- Programs that depend on this artifact for the Java client or the checkers get them so. -->
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-checkers</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -49,6 +53,12 @@
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-checkers</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -83,18 +93,6 @@
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- What programs use: kvctl is none of it. -->
-          <excludePackageNames>io.quorate.cli,io.quorate.cli.*</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>

@@ -26,8 +26,8 @@ rounds=10 warmup=15 pause=1
 # shellcheck source=deploy/bench/nodes.sh
 source "$(dirname -- "${BASH_SOURCE[0]}")/nodes.sh"
 read_numbers "rounds warmup pause" "$@"
-classes=$tree/deploy/target/test-classes
-load_class=io.quorate.deploy.RestartLoad
+classes=$tree/deploy/it/target/test-classes
+load_class=io.quorate.deploy.harness.RestartLoad
 patience=()
 gap_limit_ms=500
 prepare

@@ -1,6 +1,6 @@
-import io.quorate.boot.Kvd;
+import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
+import io.quorate.cli.output.Streams;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -40,7 +40,7 @@ final class ManPages {
     }
 
     private void server() throws IOException {
-        var help = (Kvd.Wish.Print) Kvd.read(List.of("--help"), Map.of());
+        var help = (KvdCommandLine.Wish.Print) KvdCommandLine.read(List.of("--help"), Map.of());
         begin("kvd", "Runs one member of a Quorate cluster.");
         macro("SH DESCRIPTION");
         verbatim(help.text());

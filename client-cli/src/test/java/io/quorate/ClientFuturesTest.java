@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 /** No public method hands out a future whose stages would run on the event loop. */
 final class ClientFuturesTest {
 
-    private static final ArchCondition<JavaMethod> ANSWER_A_USER_FUTURE =
+    private static final ArchCondition<JavaMethod> RESPONSE_A_USER_FUTURE =
             new ArchCondition<>("answer a UserFuture") {
                 @Override
                 public void check(JavaMethod method, ConditionEvents events) {
@@ -64,7 +64,7 @@ final class ClientFuturesTest {
                 .and()
                 .areDeclaredInClassesThat()
                 .areNotInterfaces()
-                .should(ANSWER_A_USER_FUTURE)
+                .should(RESPONSE_A_USER_FUTURE)
                 .check(new ClassFileImporter().importPackagesOf(KvClient.class));
     }
 }

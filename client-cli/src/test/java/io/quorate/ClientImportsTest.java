@@ -1,6 +1,7 @@
 package io.quorate;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -17,7 +18,14 @@ final class ClientImportsTest {
                     .importPackages("io.quorate.client", "io.quorate.cli", "io.quorate.verify");
 
     private static boolean isOfMain(Location location) {
-        return !location.contains("/test/") && !location.contains("/test-classes/");
+        return !location.contains("/test/")
+                && !location.contains("/test-classes/")
+                && !location.contains("-tests.jar");
+    }
+
+    @Test
+    void packagesFormNoCycle() {
+        slices().matching("io.quorate.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

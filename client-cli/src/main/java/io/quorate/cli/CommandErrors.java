@@ -1,5 +1,12 @@
 package io.quorate.cli;
 
+import io.quorate.cli.base.GlobalOptions;
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Streams;
 import io.quorate.client.KvException;
 
 import picocli.CommandLine;
@@ -16,10 +23,10 @@ final class CommandErrors {
     private CommandErrors() {}
 
     /** The command line is wrong. */
-    static int usage(Streams streams, ParameterException wrong, Globals.Format format) {
+    static int usage(Streams streams, ParameterException wrong, GlobalOptions.Format format) {
         CommandLine command = wrong.getCommandLine();
         String name = command.getCommandSpec().qualifiedName();
-        var line = new StringBuilder(UsageWords.of(wrong, streams.environment()));
+        var line = new StringBuilder(UsageMessages.of(wrong, streams.environment()));
         Optional<String> dashed = dashed(command);
         if (dashed.isPresent()) {
             line.append("; if '")
@@ -34,7 +41,8 @@ final class CommandErrors {
                 .println(
                         switch (format) {
                             case text -> name + ": " + line;
-                            case json -> Failures.json(verb(command), "USAGE", line.toString());
+                            case json ->
+                                    ErrorMessages.json(verb(command), "USAGE", line.toString());
                         });
         return ExitCode.USAGE;
     }
@@ -57,26 +65,30 @@ final class CommandErrors {
     }
 
     /** The command failed while it ran. */
-    static int tell(Streams streams, CommandLine command, Exception failure) throws Exception {
+    static int report(Streams streams, CommandLine command, Exception failure) throws Exception {
         Object subcommand = command.getCommandSpec().userObject();
         String verb = verb(command);
         boolean json = subcommand instanceof Subcommand sub && sub.wantsJson();
         return switch (failure) {
             case KvException why -> {
-                streams.err().println(json ? Failures.json(verb, why) : Failures.words(verb, why));
+                streams.err()
+                        .println(
+                                json
+                                        ? ErrorMessages.json(verb, why)
+                                        : ErrorMessages.message(verb, why));
                 boolean interrupted = subcommand instanceof Subcommand sub && sub.wasInterrupted();
-                int code = Failures.exitCode(why);
+                int code = ErrorMessages.exitCode(why);
                 yield interrupted && code != ExitCode.OUTCOME_UNKNOWN
                         ? Interruption.EXIT_CODE
                         : code;
             }
-            case Streams.BrokenStream broken -> tell(streams, broken);
+            case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
                 // What the command has printed is not lost with the file.
                 streams.flush();
-                String why = FileProblem.words(broken);
+                String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";
-                streams.err().println(json ? Failures.json(verb, "FILE", why) : text);
+                streams.err().println(json ? ErrorMessages.json(verb, "FILE", why) : text);
                 yield ExitCode.BROKEN_STREAM;
             }
             default -> throw failure;
@@ -86,7 +98,7 @@ final class CommandErrors {
     /**
      * Standard output failed. Says nothing if the reader has closed the pipe, as {@code head} does.
      */
-    static int tell(Streams streams, Streams.BrokenStream broken) {
+    static int report(Streams streams, Streams.BrokenStream broken) {
         if (!broken.readerIsGone()) {
             streams.err()
                     .println(

@@ -12,7 +12,7 @@ import java.util.Set;
 final class CommandHint {
 
     /** Commands of etcdctl, redis-cli and consul. */
-    private static final Map<String, String> ELSEWHERE =
+    private static final Map<String, String> OF_OTHER_TOOLS =
             Map.ofEntries(
                     entry("set", "put"),
                     entry("setex", "put --ttl"),
@@ -53,8 +53,8 @@ final class CommandHint {
      * @param commands those that could stand there
      */
     static Optional<String> of(String typed, Collection<String> commands) {
-        String elsewhere = ELSEWHERE.getOrDefault(typed, "");
-        if (commands.contains(elsewhere.split(" ", 2)[0])) return Optional.of(elsewhere);
+        String equivalent = OF_OTHER_TOOLS.getOrDefault(typed, "");
+        if (commands.contains(equivalent.split(" ", 2)[0])) return Optional.of(equivalent);
         int close = typed.length() < 6 ? 1 : 2;
         return commands.stream()
                 .filter(command -> !NEVER_GUESSED.contains(command))

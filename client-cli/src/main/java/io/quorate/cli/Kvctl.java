@@ -3,6 +3,44 @@ package io.quorate.cli;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING;
 
+import io.quorate.cli.backup.SnapshotCommand;
+import io.quorate.cli.base.Arguments;
+import io.quorate.cli.base.Clients;
+import io.quorate.cli.base.CommandContext;
+import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.GlobalOptions;
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.bench.BenchCommand;
+import io.quorate.cli.group.GroupCommand;
+import io.quorate.cli.group.TransferLeaderCommand;
+import io.quorate.cli.keyspace.KeyspaceCommand;
+import io.quorate.cli.kv.DeleteCommand;
+import io.quorate.cli.kv.GetCommand;
+import io.quorate.cli.kv.IncrCommand;
+import io.quorate.cli.kv.PutCommand;
+import io.quorate.cli.kv.RangeCommand;
+import io.quorate.cli.kv.ResolveCommand;
+import io.quorate.cli.kv.SessionCommand;
+import io.quorate.cli.kv.WatchCommand;
+import io.quorate.cli.lease.LeaseCommand;
+import io.quorate.cli.lock.ElectCommand;
+import io.quorate.cli.lock.LockCommand;
+import io.quorate.cli.maintenance.CompactCommand;
+import io.quorate.cli.maintenance.DigestCommand;
+import io.quorate.cli.member.MemberCommand;
+import io.quorate.cli.move.ExportCommand;
+import io.quorate.cli.move.ImportCommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.OutputPipe;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.shell.ShellCommand;
+import io.quorate.cli.status.HealthCommand;
+import io.quorate.cli.status.StatusCommand;
+import io.quorate.cli.status.TopCommand;
+import io.quorate.cli.txn.TxnCommand;
+import io.quorate.cli.verify.VerifyCommand;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -77,7 +115,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
 
     @Spec private CommandSpec spec;
 
-    @Mixin private Globals globals;
+    @Mixin private GlobalOptions globals;
 
     @Option(
             names = {"-h", "--help"},
@@ -104,9 +142,10 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
     public static void main(String[] args) {
         var streams = Streams.ofProcess();
         var interruption = new Interruption(OutputPipe::awaitReaderGone);
-        Runtime.getRuntime().addShutdownHook(new Thread(interruption::happened, "interrupted"));
-        String[] given = args.length == 0 && streams.isTalk() ? SHELL : Arguments.exact(args);
-        int code = run(given, streams, interruption, new Clients.OfOneCommand());
+        Runtime.getRuntime().addShutdownHook(new Thread(interruption::onShutdown, "interrupted"));
+        String[] given =
+                args.length == 0 && streams.isInteractive() ? SHELL : Arguments.exact(args);
+        int code = run(given, streams, interruption, new Clients.PerCommand());
         Runtime.getRuntime().halt(code);
     }
 
@@ -116,32 +155,33 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
      * @return the exit code, one of {@link ExitCode}
      */
     public static int run(String[] args, Streams streams) {
-        return run(args, streams, new Interruption(), new Clients.OfOneCommand());
+        return run(args, streams, new Interruption(), new Clients.PerCommand());
     }
 
-    static int run(String[] given, Streams streams, Interruption interruption, Clients clients) {
-        String[] args = helped(given);
+    public static int run(
+            String[] given, Streams streams, Interruption interruption, Clients clients) {
+        String[] args = withHelpOption(given);
         int code;
         try {
             if (VersionCommand.isAskedBy(args)) {
                 VersionCommand.print(streams);
                 code = ExitCode.DONE;
             } else {
-                var help = new StreamWriter(streams);
+                var help = new HelpWriter(streams);
                 var line = commandLine(args, new Kvctl(streams, interruption, clients), help);
                 code = line.execute(OptionOrder.behindCommand(line, args));
                 help.check();
             }
             if (code != ExitCode.BROKEN_STREAM) streams.flush();
         } catch (Streams.BrokenStream broken) {
-            code = CommandErrors.tell(streams, broken);
+            code = CommandErrors.report(streams, broken);
         }
         streams.err().flush();
         return code;
     }
 
     /** 'help put' means 'put --help'. */
-    private static String[] helped(String[] args) {
+    private static String[] withHelpOption(String[] args) {
         if (args.length == 0 || !args[0].equals("help")) return args;
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
@@ -190,7 +230,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
     /** The whole command line with every subcommand, to describe it. */
     public static CommandLine whole(Streams streams) {
         var line =
-                new CommandLine(new Kvctl(streams, new Interruption(), new Clients.OfOneCommand()));
+                new CommandLine(new Kvctl(streams, new Interruption(), new Clients.PerCommand()));
         subcommands().forEach((name, command) -> add(line, name, command.get()));
         return line;
     }
@@ -231,7 +271,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         command.getSubcommands().values().forEach(Kvctl::prepareHelp);
     }
 
-    private static CommandLine commandLine(String[] args, Kvctl kvctl, StreamWriter help) {
+    private static CommandLine commandLine(String[] args, Kvctl kvctl, HelpWriter help) {
         Streams streams = kvctl.streams();
         var line = new CommandLine(kvctl);
         addSubcommands(line, args);
@@ -258,20 +298,21 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
                                 CommandErrors.usage(
                                         streams,
                                         wrong,
-                                        Globals.formatAskedBy(words, streams.environment())))
+                                        GlobalOptions.requestedFormat(
+                                                words, streams.environment())))
                 .setExecutionExceptionHandler(
-                        (failure, command, _) -> CommandErrors.tell(streams, command, failure));
+                        (failure, command, _) -> CommandErrors.report(streams, command, failure));
     }
 
     /** picocli's own default follows if this gives null. */
     private static String fromEnvironment(OptionSpec option, Map<String, String> environment) {
         if (!option.inherited() && option.scopeType() != ScopeType.INHERIT) return null;
-        String value = environment.get(Globals.variable(option));
+        String value = environment.get(GlobalOptions.variable(option));
         return value == null || value.isEmpty() ? null : value;
     }
 
     @Override
-    public Globals globals() {
+    public GlobalOptions globals() {
         return globals;
     }
 

@@ -1,5 +1,8 @@
 package io.quorate.cli;
 
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.output.ExitCode;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Unmatched;
@@ -38,7 +41,7 @@ final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {
     private static final String HOME_PROPERTY = "quorate.home";
 
     /** The script kills nodes that do not end within 15 seconds. */
-    private static final Duration STOPPING = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @ParentCommand private Kvctl kvctl;
 
@@ -67,7 +70,7 @@ final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {
         if (arguments != null) command.addAll(arguments);
         Process process = new ProcessBuilder(command).inheritIO().start();
         // Ctrl-C reaches the script too, but SIGTERM reaches kvctl alone.
-        kvctl.interruption().endBy(process::destroy, STOPPING);
+        kvctl.interruption().onInterrupt(process::destroy, STOP_TIMEOUT);
         return process.onExit().join().exitValue();
     }
 }

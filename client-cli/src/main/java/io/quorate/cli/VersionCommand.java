@@ -1,5 +1,10 @@
 package io.quorate.cli;
 
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 

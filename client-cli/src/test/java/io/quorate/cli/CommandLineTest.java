@@ -32,17 +32,18 @@ final class CommandLineTest {
             Path session = directory.resolve("put"); // the name of a command, too
             String[] put = {"--session", session.toString(), "put", "k", "v"};
             var environment = Map.of("KVCTL_ENDPOINTS", cluster.member(1).address());
-            assertEquals("stored, revision 1\n", Ran.with(environment, new byte[0], put).out());
+            assertEquals(
+                    "stored, revision 1\n", KvctlRun.with(environment, new byte[0], put).out());
             assertTrue(Files.exists(session));
             String[] lease = {"-ojson", "lease", "--id=7", "grant", "1h"};
-            Ran granted = Ran.with(environment, new byte[0], lease);
+            KvctlRun granted = KvctlRun.with(environment, new byte[0], lease);
             assertTrue(granted.out().contains("\"lease\":7,"), granted.out() + granted.err());
         }
     }
 
     @Test
-    void thatHoldsForEachOptionOfEachCommand() {
-        CommandLine whole = Kvctl.whole(Ran.streams());
+    void everyOptionMayComeBeforeItsCommand() {
+        CommandLine whole = Kvctl.whole(KvctlRun.streams());
         int tried = 0;
         for (var command : whole.getSubcommands().entrySet()) {
             tried += tryOptions(whole, List.of(command.getKey()), command.getValue());
@@ -83,7 +84,7 @@ final class CommandLineTest {
         "members, member list"
     })
     void hintsKnowTheWordsOfOtherTools(String typed, String meant) {
-        Ran ran = Ran.kvctl(typed, "a");
+        KvctlRun ran = KvctlRun.kvctl(typed, "a");
         assertEquals(2, ran.code());
         String said = "there is no command '" + typed + "'; did you mean '" + meant + "'?";
         assertTrue(ran.err().contains(said), ran.err());
@@ -91,25 +92,25 @@ final class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"defrag", "delet", "compakt", "flushall", "imprt"})
-    void noHintLeadsToACommandThatTakesSomethingAway(String typed) {
-        String err = Ran.kvctl(typed, "a").err();
+    void noHintSuggestsADestructiveCommand(String typed) {
+        String err = KvctlRun.kvctl(typed, "a").err();
         assertFalse(err.contains("did you mean"), err);
     }
 
     @Test
     void helpIsACommandToo() {
-        assertEquals(Ran.kvctl("--help").out(), Ran.kvctl("help").out());
-        assertEquals(Ran.kvctl("put", "--help").out(), Ran.kvctl("help", "put").out());
-        String add = Ran.kvctl("help", "member", "add").out();
+        assertEquals(KvctlRun.kvctl("--help").out(), KvctlRun.kvctl("help").out());
+        assertEquals(KvctlRun.kvctl("put", "--help").out(), KvctlRun.kvctl("help", "put").out());
+        String add = KvctlRun.kvctl("help", "member", "add").out();
         assertTrue(add.contains("kvctl member add"), add);
     }
 
     @Test
     void aBadVariableIsNamed() {
-        Ran ran = Ran.with(Map.of("KVCTL_TIMEOUT", "soon"), new byte[0], "get", "k");
+        KvctlRun ran = KvctlRun.with(Map.of("KVCTL_TIMEOUT", "soon"), new byte[0], "get", "k");
         assertEquals(2, ran.code());
         assertTrue(ran.err().contains("the variable KVCTL_TIMEOUT: 'soon' is not a time"));
-        Ran option = Ran.kvctl("get", "k", "--timeout", "soon");
+        KvctlRun option = KvctlRun.kvctl("get", "k", "--timeout", "soon");
         assertTrue(option.err().contains("option '--timeout': 'soon' is not a time"), option.err());
     }
 }

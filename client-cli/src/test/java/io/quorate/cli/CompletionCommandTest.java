@@ -24,7 +24,7 @@ final class CompletionCommandTest {
     /** What bash offers for the last of these words. */
     private List<String> offered(String... words) throws IOException, InterruptedException {
         Path script = directory.resolve("kvctl");
-        Files.write(script, Ran.kvctl("completion", "bash").outBytes());
+        Files.write(script, KvctlRun.kvctl("completion", "bash").outBytes());
         String line = String.join(" ", words);
         String ask =
                 """
@@ -59,8 +59,8 @@ final class CompletionCommandTest {
 
     @Test
     void zshIsTheSameScriptForItsOwnFunctions() {
-        String bash = Ran.kvctl("completion", "bash").out();
-        String zsh = Ran.kvctl("completion", "zsh").out();
+        String bash = KvctlRun.kvctl("completion", "bash").out();
+        String zsh = KvctlRun.kvctl("completion", "zsh").out();
         assertTrue(zsh.startsWith("#compdef kvctl\n"), zsh);
         assertTrue(zsh.contains(bash.strip()));
         assertTrue(bash.contains("bashcompinit"), "zsh takes what is bash's");
@@ -68,7 +68,7 @@ final class CompletionCommandTest {
 
     @Test
     void anotherShellIsRefused() {
-        Ran fish = Ran.kvctl("completion", "fish");
+        KvctlRun fish = KvctlRun.kvctl("completion", "fish");
         assertEquals(2, fish.code());
         assertTrue(fish.err().contains("expected one of"), fish.err());
     }

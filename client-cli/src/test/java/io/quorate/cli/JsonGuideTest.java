@@ -105,7 +105,7 @@ final class JsonGuideTest {
             words.add(FILES.contains(word) ? directory.resolve(word).toString() : word);
         }
         var environment = Map.of("KVCTL_ENDPOINTS", String.join(",", cluster.addresses()));
-        Ran ran = Ran.with(environment, new byte[0], words.toArray(String[]::new));
+        KvctlRun ran = KvctlRun.with(environment, new byte[0], words.toArray(String[]::new));
         List<String> printed = new ArrayList<>();
         ran.out().lines().forEach(printed::add);
         ran.err().lines().forEach(printed::add);
@@ -137,7 +137,7 @@ final class JsonGuideTest {
     void everyCommandIsShown() throws IOException {
         String page = Files.readString(PAGE);
         var lacking = new TreeSet<String>();
-        CommandLine whole = Kvctl.whole(Ran.streams());
+        CommandLine whole = Kvctl.whole(KvctlRun.streams());
         whole.getSubcommands()
                 .forEach(
                         (name, command) -> {

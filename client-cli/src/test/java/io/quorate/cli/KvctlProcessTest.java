@@ -47,7 +47,8 @@ final class KvctlProcessTest {
 
     /**
      * Started as by a terminal. What this test inherited may be otherwise: a shell without job
-     * control has its background jobs ignore SIGINT, and a process that starts so never receives it.
+     * control has its background jobs ignore SIGINT, and a process that starts so never receives
+     * it.
      */
     private ProcessBuilder kvctl(String... args) {
         var command = new ArrayList<String>(List.of("env", "--default-signal=INT"));
@@ -182,7 +183,7 @@ final class KvctlProcessTest {
     }
 
     @Test
-    void anInterruptedVerifyJudgesWhatItSawAndTidiesUp() throws Exception {
+    void anInterruptedVerifyChecksItsHistoryAndCleansUp() throws Exception {
         cluster.locksAreTaken = true; // The test cluster ignores fences, which verify would find.
         Process verify = kvctl("verify", "--seconds", "3600").start();
         await(verify, () -> cluster.keyCount() >= 3);
@@ -243,7 +244,7 @@ final class KvctlProcessTest {
     }
 
     @Test
-    void aReaderThatHasGoneIsNotSuccessAndNotWorthAWord() throws Exception {
+    void aBrokenPipeFailsSilently() throws Exception {
         assertEquals(0, kvctl("put", "k", "x".repeat(100_000)).start().waitFor());
         for (String language : List.of("en", "de")) {
             ProcessBuilder kvctl = kvctl("get", "k");

@@ -29,8 +29,8 @@ final class KvctlTest {
         cluster.close();
     }
 
-    private Ran kvctl(String... args) {
-        return Ran.kvctl(pointed(args));
+    private KvctlRun kvctl(String... args) {
+        return KvctlRun.kvctl(pointed(args));
     }
 
     private String[] pointed(String... args) {
@@ -59,7 +59,7 @@ final class KvctlTest {
     void anyBytesPassThroughStandardInputAndOutput() {
         byte[] all = new byte[256];
         for (int i = 0; i < all.length; i++) all[i] = (byte) i;
-        assertEquals(0, Ran.with(Map.of(), all, pointed("put", "bytes", "-")).code());
+        assertEquals(0, KvctlRun.with(Map.of(), all, pointed("put", "bytes", "-")).code());
         assertArrayEquals(all, kvctl("get", "--raw", "bytes").outBytes());
     }
 
@@ -71,7 +71,7 @@ final class KvctlTest {
 
     @Test
     void jsonCarriesEveryByteInBase64AndTextWhereItIsText() {
-        Ran.with(Map.of(), new byte[] {(byte) 0xFF, 0}, pointed("put", "k\"\n", "-"));
+        KvctlRun.with(Map.of(), new byte[] {(byte) 0xFF, 0}, pointed("put", "k\"\n", "-"));
         assertEquals(
                 "{\"found\":true,\"key\":{\"base64\":\"ayIK\",\"utf8\":\"k\\\"\\n\"},"
                         + "\"value\":{\"base64\":\"/wA=\"},\"create_revision\":1,"
@@ -85,7 +85,7 @@ final class KvctlTest {
     void keysThatBeginWithADashComeAfterTwoDashes() {
         assertEquals(0, kvctl("put", "--", "-k", "-v").code());
         assertEquals("-v\n", kvctl("get", "--", "-k").out());
-        Ran wrong = kvctl("put", "-k", "v");
+        KvctlRun wrong = kvctl("put", "-k", "v");
         assertEquals(2, wrong.code());
         assertTrue(wrong.err().contains("put -- before the arguments"), wrong.err());
     }
@@ -112,7 +112,7 @@ final class KvctlTest {
     @Test
     void statusShowsWhoLeadsAndWhoIsDown() {
         cluster.member(2).kill();
-        Ran status = kvctl("status");
+        KvctlRun status = kvctl("status");
         assertEquals(0, status.code());
         List<String> lines = status.out().lines().toList();
         assertTrue(lines.get(0).startsWith("ID  ROLE      TERM  LEADER"), status.out());
@@ -123,13 +123,14 @@ final class KvctlTest {
 
     @Test
     void statusFindsMembersThatAreNotAmongTheEndpoints() {
-        Ran status = Ran.kvctl("status", "--endpoints", cluster.member(3).address());
+        KvctlRun status = KvctlRun.kvctl("status", "--endpoints", cluster.member(3).address());
         assertEquals(4, status.out().lines().count(), status.out());
     }
 
     @Test
     void endpointsMayHaveSpacesAfterTheirCommas() {
-        Ran status = Ran.kvctl("status", "--endpoints", String.join(", ", cluster.addresses()));
+        KvctlRun status =
+                KvctlRun.kvctl("status", "--endpoints", String.join(", ", cluster.addresses()));
         assertEquals(0, status.code(), status.err());
         assertEquals(4, status.out().lines().count(), status.out());
     }
@@ -137,7 +138,7 @@ final class KvctlTest {
     @Test
     void statusWithNobodyUpIsExitCode3() {
         cluster.close();
-        Ran status = kvctl("status", "--timeout", "1s");
+        KvctlRun status = kvctl("status", "--timeout", "1s");
         assertEquals(3, status.code());
         assertTrue(status.err().contains("name other members with --endpoints"), status.err());
     }
@@ -145,7 +146,7 @@ final class KvctlTest {
     @Test
     void unreachableIsExitCode3AndSaysThatNothingWasDone() {
         cluster.close();
-        Ran put = kvctl("put", "a", "b", "--timeout", "600ms");
+        KvctlRun put = kvctl("put", "a", "b", "--timeout", "600ms");
         assertEquals(3, put.code());
         assertTrue(put.err().startsWith("kvctl put: no member could be reached ("), put.err());
         assertTrue(put.err().contains("nothing was changed"), put.err());
@@ -155,7 +156,7 @@ final class KvctlTest {
     @Test
     void anUnknownOutcomeIsExitCode4() {
         cluster.member(1).meet(new Behaviour.ServeAndCut());
-        Ran put = kvctl("put", "a", "b");
+        KvctlRun put = kvctl("put", "a", "b");
         assertEquals(4, put.code());
         assertTrue(put.err().contains("the outcome of the put is unknown"), put.err());
     }
@@ -163,10 +164,10 @@ final class KvctlTest {
     @Test
     void aRefusalIsExitCode1() {
         cluster.member(1).meet(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
-        Ran get = kvctl("get", "a", "--keyspace", "nowhere");
+        KvctlRun get = kvctl("get", "a", "--keyspace", "nowhere");
         assertEquals(1, get.code());
         assertTrue(get.err().contains("the keyspace does not exist"), get.err());
-        Ran tooLong = kvctl("get", "k".repeat(8193));
+        KvctlRun tooLong = kvctl("get", "k".repeat(8193));
         assertEquals(1, tooLong.code());
         assertTrue(tooLong.err().contains("a key is 1 to 8192 bytes, not 8193"), tooLong.err());
     }
@@ -176,7 +177,7 @@ final class KvctlTest {
         var unknown =
                 new Behaviour.Refuse(ErrorReason.OUTCOME_UNKNOWN, OperationOutcome.UNKNOWN, "", 0);
         cluster.member(1).meet(unknown);
-        Ran put = kvctl("put", "a", "b", "-o", "json");
+        KvctlRun put = kvctl("put", "a", "b", "-o", "json");
         assertEquals(4, put.code());
         assertTrue(
                 put.err()
@@ -223,14 +224,14 @@ final class KvctlTest {
     /** Read as one, they would delete all keys from the first START to the last END. */
     @Test
     void twoRangesAreNotReadAsOne() {
-        Ran delete = kvctl("delete", "--range", "a", "b", "--range", "y", "z");
+        KvctlRun delete = kvctl("delete", "--range", "a", "b", "--range", "y", "z");
         assertEquals(2, delete.code(), delete.err());
         assertTrue(delete.err().contains("'--range' should be specified only once"), delete.err());
         assertEquals(0, cluster.member(1).asked());
     }
 
     private static void assertUsage(String expected, String... args) {
-        Ran ran = Ran.kvctl(args);
+        KvctlRun ran = KvctlRun.kvctl(args);
         assertEquals(2, ran.code(), ran.err());
         assertTrue(ran.err().contains(expected), ran.err());
         assertTrue(ran.err().contains("--help'."), ran.err());
@@ -242,7 +243,7 @@ final class KvctlTest {
     void environmentVariablesStandInForOptions() {
         var environment =
                 Map.of("KVCTL_ENDPOINTS", cluster.member(1).address(), "KVCTL_OUTPUT", "json");
-        Ran put = Ran.with(environment, new byte[0], "put", "a", "b");
+        KvctlRun put = KvctlRun.with(environment, new byte[0], "put", "a", "b");
         assertEquals(0, put.code(), put.err());
         assertTrue(put.out().startsWith("{\"header\":"));
     }
@@ -257,7 +258,7 @@ final class KvctlTest {
                         "1",
                         "KVCTL_MAX_STALENESS",
                         "2s");
-        Ran put = Ran.with(environment, new byte[0], "put", "a", "b");
+        KvctlRun put = KvctlRun.with(environment, new byte[0], "put", "a", "b");
         assertEquals(0, put.code(), put.err());
         assertEquals(ConsistencyLevel.LINEARIZABLE, cluster.member(1).lastContext().getLevel());
     }
@@ -271,19 +272,21 @@ final class KvctlTest {
                         throw new IOException("No space left on device");
                     }
                 };
-        Ran put = Ran.into(full, pointed("put", "a", "b"));
+        KvctlRun put = KvctlRun.into(full, pointed("put", "a", "b"));
         assertEquals(5, put.code());
         assertTrue(put.err().contains("No space left on device; what the command changed"));
-        assertEquals(5, Ran.into(full, "--help").code());
-        assertEquals(5, Ran.into(full, "version").code());
+        assertEquals(5, KvctlRun.into(full, "--help").code());
+        assertEquals(5, KvctlRun.into(full, "version").code());
     }
 
     @Test
     void coloursAreForTerminalsAndForThoseWhoDoNotRefuseThem() {
         String green = "\u001b[32m";
-        assertTrue(Ran.onTerminal(Map.of(), pointed("status")).out().contains(green));
+        assertTrue(KvctlRun.onTerminal(Map.of(), pointed("status")).out().contains(green));
         assertFalse(
-                Ran.onTerminal(Map.of("NO_COLOR", "1"), pointed("status")).out().contains(green));
+                KvctlRun.onTerminal(Map.of("NO_COLOR", "1"), pointed("status"))
+                        .out()
+                        .contains(green));
         assertFalse(kvctl("status").out().contains(green));
     }
 
@@ -299,17 +302,20 @@ final class KvctlTest {
                         "bench",
                         "verify",
                         "playground")) {
-            Ran help = Ran.kvctl(command, "--help");
+            KvctlRun help = KvctlRun.kvctl(command, "--help");
             assertEquals(0, help.code());
             assertTrue(help.out().contains("Examples:\n  kvctl " + command), help.out());
             assertEquals("", help.err());
         }
-        assertTrue(Ran.kvctl("--help").out().contains("Exit codes:\n    0  The command is done."));
+        assertTrue(
+                KvctlRun.kvctl("--help")
+                        .out()
+                        .contains("Exit codes:\n    0  The command is done."));
     }
 
     @Test
     void benchReportsThroughputAndPercentiles() {
-        Ran bench =
+        KvctlRun bench =
                 kvctl(
                         "bench",
                         "get",
@@ -336,7 +342,7 @@ final class KvctlTest {
     private record Run(int code, String out, String err) {}
 
     private Run run(String... args) {
-        Ran ran = kvctl(args);
+        KvctlRun ran = kvctl(args);
         return new Run(ran.code(), ran.out(), ran.err());
     }
 }

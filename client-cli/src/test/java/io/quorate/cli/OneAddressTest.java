@@ -30,7 +30,7 @@ final class OneAddressTest {
     private static String run(String endpoint, String... words) {
         var all = new ArrayList<>(List.of("--endpoints", endpoint, "--timeout", "20s"));
         all.addAll(List.of(words));
-        Ran ran = Ran.kvctl(all.toArray(String[]::new));
+        KvctlRun ran = KvctlRun.kvctl(all.toArray(String[]::new));
         assertEquals(0, ran.code(), ran.out() + ran.err());
         return ran.out();
     }

@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.cli.base.Interruption;
 import io.quorate.client.Bytes;
 import io.quorate.client.Fence;
 import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
 import io.quorate.fake.FakeCluster;
-import io.quorate.fake.NoteTaker;
+import io.quorate.fake.RequestRecorder;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,10 @@ final class OptionEffectsTest {
     @Test
     void everyOptionOfEveryCommandHasALine() throws IOException {
         var lacking = new TreeSet<String>();
-        Kvctl.whole(Ran.streams()).getSubcommands().values().forEach(each -> list(each, lacking));
+        Kvctl.whole(KvctlRun.streams())
+                .getSubcommands()
+                .values()
+                .forEach(each -> list(each, lacking));
         effects().forEach(each -> lacking.remove("kvctl " + each.command() + " " + each.option()));
         assertEquals(Set.of(), lacking);
     }
@@ -133,27 +137,22 @@ final class OptionEffectsTest {
     private static String source(String name) throws IOException {
         String[] parts = name.split("#", 2);
         String test = parts[0];
-        Path file =
-                Stream.of(
-                                "src/test/java/io/quorate/cli",
-                                "src/test/java/io/quorate/cli/backup",
-                                "src/test/java/io/quorate/cli/lock",
-                                "src/test/java/io/quorate/cli/status",
-                                "../deploy/src/test/java/io/quorate/deploy",
-                                "../server/src/test/java/io/quorate/boot")
-                        .map(folder -> Path.of(folder, test + ".java"))
-                        .filter(Files::exists)
-                        .findFirst()
-                        .orElseThrow();
-        String text = Files.readString(file);
+        var sources = new StringBuilder();
+        for (String module : List.of(".", "../deploy/it", "../server")) {
+            try (Stream<Path> files = Files.walk(Path.of(module, "src/test/java"))) {
+                for (Path file : files.filter(it -> it.endsWith(test + ".java")).toList())
+                    sources.append(Files.readString(file));
+            }
+        }
+        String text = sources.toString();
         int start = text.indexOf("void " + parts[1] + "(");
         assertTrue(start >= 0, "there is no test " + name);
         return text.substring(start, text.indexOf("\n    }\n", start));
     }
 
     private String sent(String line) throws IOException {
-        try (var member = new NoteTaker()) {
-            Ran ran = kvctl(member.address(), line, new Interruption());
+        try (var member = new RequestRecorder()) {
+            KvctlRun ran = kvctl(member.address(), line, new Interruption());
             List<String> notes = member.notes();
             assertFalse(notes.isEmpty(), line + ": " + ran.err());
             return notes.toString();
@@ -169,9 +168,9 @@ final class OptionEffectsTest {
     private String run(String line, Interruption end) throws IOException {
         try (var cluster = new FakeCluster(1)) {
             cluster.locksAreTaken = true; // It ignores fences, which verify would find.
-            Ran.at(cluster.member(1), "put", "k", "1");
-            Ran.at(cluster.member(1), "lease", "grant", "--id", "7", "1h");
-            Ran ran = kvctl(cluster.member(1).address(), line, end);
+            KvctlRun.at(cluster.member(1), "put", "k", "1");
+            KvctlRun.at(cluster.member(1), "lease", "grant", "--id", "7", "1h");
+            KvctlRun ran = kvctl(cluster.member(1).address(), line, end);
             String left =
                     "exit %d, holds %d keys, saved %d bytes"
                             .formatted(ran.code(), cluster.keyCount(), file().toFile().length());
@@ -187,7 +186,7 @@ final class OptionEffectsTest {
         return Files.writeString(Files.createTempFile(directory, "", ""), text).toString();
     }
 
-    private Ran kvctl(String address, String line, Interruption end) throws IOException {
+    private KvctlRun kvctl(String address, String line, Interruption end) throws IOException {
         Token token = Token.of(Floors.NONE.afterWrite(new Floors.Place(1, 0, 5)));
         var fence = new Fence("", Bytes.utf8("lock/1"), 1);
         var made =
@@ -205,6 +204,6 @@ final class OptionEffectsTest {
                         .map(word -> made.getOrDefault(word, word.replace('_', ' ')))
                         .toArray(String[]::new);
         var environment = Map.of("KVCTL_ENDPOINTS", address, "KVCTL_TIMEOUT", "60s");
-        return Ran.until(end, environment, "a\tb\n".getBytes(UTF_8), words);
+        return KvctlRun.until(end, environment, "a\tb\n".getBytes(UTF_8), words);
     }
 }

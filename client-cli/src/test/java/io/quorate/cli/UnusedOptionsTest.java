@@ -3,9 +3,10 @@ package io.quorate.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.cli.output.ExitCode;
 import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
-import io.quorate.fake.NoteTaker;
+import io.quorate.fake.RequestRecorder;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,7 @@ final class UnusedOptionsTest {
 
     @TempDir Path directory;
 
-    private final NoteTaker one = new NoteTaker();
+    private final RequestRecorder one = new RequestRecorder();
 
     @AfterEach
     void stop() {
@@ -116,7 +117,7 @@ final class UnusedOptionsTest {
     }
 
     /** The result of one run, without what depends on ports and times. */
-    private record Done(Ran ran, List<String> notes) {
+    private record Done(KvctlRun ran, List<String> notes) {
 
         boolean refuses(String option) {
             return ran.code() == ExitCode.USAGE && ran.err().contains(option) && notes.isEmpty();
@@ -141,8 +142,9 @@ final class UnusedOptionsTest {
                     });
         }
         byte[] in = "get k\n".getBytes(StandardCharsets.US_ASCII);
-        Ran ran =
-                Ran.with(Map.of("KVCTL_ENDPOINTS", one.address()), in, all.toArray(String[]::new));
+        KvctlRun ran =
+                KvctlRun.with(
+                        Map.of("KVCTL_ENDPOINTS", one.address()), in, all.toArray(String[]::new));
         return new Done(ran, one.notes());
     }
 
@@ -179,7 +181,7 @@ final class UnusedOptionsTest {
     /** Every command takes these options. Those that list them give them to their client. */
     @Test
     void theOptionsThatNameTheClusterReachTheClient() {
-        CommandLine whole = Kvctl.whole(Ran.streams());
+        CommandLine whole = Kvctl.whole(KvctlRun.streams());
         EXAMPLES.forEach(
                 (command, examples) -> {
                     CommandLine listing = whole;
@@ -188,7 +190,7 @@ final class UnusedOptionsTest {
                     }
                     for (var option : REFUSED_VALUES.entrySet()) {
                         if (listing.getCommandSpec().findOption(option.getKey()).hidden()) continue;
-                        Ran ran =
+                        KvctlRun ran =
                                 kvctl(
                                                 command,
                                                 examples.getFirst(),
@@ -211,7 +213,7 @@ final class UnusedOptionsTest {
                         "verify --check run.history --seconds 5",
                         "bench put --no-load",
                         "bench load --seconds 5")) {
-            Ran ran = Ran.kvctl((line + " --endpoints " + one.address()).split(" "));
+            KvctlRun ran = KvctlRun.kvctl((line + " --endpoints " + one.address()).split(" "));
             assertEquals(ExitCode.USAGE, ran.code(), line);
             assertTrue(ran.err().contains(" has no effect "), ran.err());
             assertEquals(List.of(), one.notes());
@@ -222,14 +224,14 @@ final class UnusedOptionsTest {
     @Test
     void whereTheClusterIsMayBeSaidAnywhere() {
         String[] where = {"--endpoints", one.address(), "--timeout", "9s"};
-        assertEquals(0, Ran.kvctl(("version " + String.join(" ", where)).split(" ")).code());
+        assertEquals(0, KvctlRun.kvctl(("version " + String.join(" ", where)).split(" ")).code());
         String[] general = {"--endpoints", one.address(), "--timeout", "9s", "-o", "json"};
         for (String command : new String[] {"version", "session show " + TOKEN}) {
-            Ran ran = Ran.kvctl((String.join(" ", general) + " " + command).split(" "));
+            KvctlRun ran = KvctlRun.kvctl((String.join(" ", general) + " " + command).split(" "));
             assertEquals(0, ran.code(), ran.err());
         }
         for (String wrong : new String[] {"--revision 2 delete k", "--keyspace a member list"}) {
-            Ran ran = Ran.kvctl((String.join(" ", general) + " " + wrong).split(" "));
+            KvctlRun ran = KvctlRun.kvctl((String.join(" ", general) + " " + wrong).split(" "));
             assertEquals(2, ran.code(), ran.err());
             assertEquals(List.of(), one.notes());
         }
@@ -238,7 +240,7 @@ final class UnusedOptionsTest {
     @Test
     void everyCommandOfTheTreeHasItsExample() {
         var found = new TreeSet<String>();
-        collect("", Kvctl.whole(Ran.streams()).getSubcommands(), found);
+        collect("", Kvctl.whole(KvctlRun.streams()).getSubcommands(), found);
         assertEquals(found, new TreeSet<>(EXAMPLES.keySet()));
         assertTrue(found.size() > 30);
     }

@@ -2,32 +2,37 @@ package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.ServedGroup;
-import io.quorate.adapter.loop.Glimpse;
-import io.quorate.adapter.loop.WatchReads;
+import io.quorate.adapter.loop.LoopValue;
+import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
-import io.quorate.adapter.metrics.GroupReading;
-import io.quorate.adapter.rocks.RocksFigures;
+import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.console.EventFormatter;
+import io.quorate.boot.log.CompositeObserver;
+import io.quorate.boot.log.NodeEvents;
+import io.quorate.boot.storage.GroupStorage;
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.Following;
+import io.quorate.core.directory.MembershipSync;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.ChangeAnswer;
-import io.quorate.replica.Failure;
 import io.quorate.replica.Replica;
-import io.quorate.replica.ReplicaHealth;
 import io.quorate.replica.ReplicaPorts;
-import io.quorate.replica.ReplicaStatus;
-import io.quorate.replica.Standing;
-import io.quorate.replica.StateWork;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.node.CatchUpCheck;
+import io.quorate.replica.node.GroupBudgets;
 import io.quorate.replica.node.GroupMailbox;
-import io.quorate.replica.node.Shares;
 import io.quorate.replica.node.StartupGate.Progress;
+import io.quorate.replica.storage.StateWorker;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 
@@ -40,56 +45,56 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Connects the replica of one consensus group to the node. */
-final class HostedGroup implements Hosted {
+final class HostedGroup implements HostedReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
 
-    private final Commons node;
+    private final NodeContext node;
     private final GroupId id;
 
     private final RocksStores stores;
-    private final Shares shares;
+    private final GroupBudgets shares;
     private final Engine engine;
     private final StateThread states;
     private final Replica replica;
-    private final Glimpse<ReplicaStatus> status;
+    private final LoopValue<ReplicaStatus> status;
     private final ServedGroup served;
     private final CatchUpCheck catchUp;
     private final DigestMetrics.OfGroup digests;
 
-    HostedGroup(Commons node, GroupId id, EngineKind kind, GroupStorage storage) {
+    HostedGroup(NodeContext node, GroupId id, EngineKind kind, GroupStorage storage) {
         this.node = node;
         this.id = id;
 
         this.stores = storage.stores();
         this.shares = node.budgets().shares().another();
         NodeId self = node.config().id();
-        KvdConfig.Consensus consensus = node.config().consensus().of(id);
+        KvdConfig.Consensus consensus = node.config().consensus().forGroup(id);
         this.engine =
                 switch (kind) {
                     case RAFT ->
-                            RaftParts.engine(self, consensus, storage.recovered(), shares.log());
+                            RaftFactory.engine(self, consensus, storage.recovered(), shares.log());
                     case PAXOS ->
-                            PaxosParts.engine(self, consensus, storage.recovered(), shares.log());
+                            PaxosFactory.engine(self, consensus, storage.recovered(), shares.log());
                 };
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
-        this.states = new StateThread(storage.shelf(), mailbox::post, node.fatal());
+        this.states = new StateThread(storage.directories(), mailbox::post, node.fatal());
         var watches =
                 new WatchHub(
                         state,
-                        new WatchReads(node.pool(), mailbox, node.fatal()),
+                        new WatchReadPool(node.pool(), mailbox, node.fatal()),
                         WatchLimits.defaults(),
                         shares.watches());
         this.digests = node.metrics().digests().ofNewGroup();
         var observers =
-                new Observers(
+                new CompositeObserver(
                         new NodeEvents(id, node.metrics(), digests, node.servers()::setServing),
-                        new Sentences(id, kind, node.happenings()));
-        StateWork work = states.work();
+                        new EventFormatter(id, kind, node.events()));
+        StateWorker work = states.work();
         var ports =
                 new ReplicaPorts(
-                        node.durability(),
+                        node.journalPort(),
                         node.peers().of(id),
                         work,
                         work,
@@ -99,19 +104,19 @@ final class HostedGroup implements Hosted {
                         watches);
         this.replica =
                 new Replica(
-                        self, id, engine, state, ports, node.budgets().limits(), shares.rates());
-        this.status = new Glimpse<>(node.eventLoop(), replica::status);
-        this.catchUp = new CatchUpCheck(replica, engine.bearings(), mailbox::post);
+                        self, id, engine, state, ports, node.budgets().limits(), shares.quotas());
+        this.status = new LoopValue<>(node.eventLoop(), replica::status);
+        this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         this.served =
                 new ServedGroup(
                         id,
                         kind,
-                        engine.bearings(),
+                        engine.view(),
                         mailbox,
                         state,
                         watches,
-                        new StateSnapshots(states),
-                        node.figures().of(id, state));
+                        new StateThreadSnapshots(states),
+                        node.diskStats().of(id, state));
     }
 
     /** Any thread may call this. */
@@ -120,14 +125,14 @@ final class HostedGroup implements Hosted {
     }
 
     /** On the loop. */
-    GroupReading reading(String keyspace) {
-        return new GroupReading(
+    GroupSample stats(String keyspace) {
+        return new GroupSample(
                 id, keyspace, replica.status(), served.storage().storeBytes(), digests);
     }
 
     @Override
-    public Optional<RocksFigures> storeFigures() {
-        return stores.figures();
+    public Optional<RocksStats> storeStats() {
+        return stores.stats();
     }
 
     /** On the loop. */
@@ -142,7 +147,7 @@ final class HostedGroup implements Hosted {
 
     @Override
     public boolean canServe() {
-        return engine.bearings().leader().isPresent() && health() != ReplicaHealth.CORRUPT;
+        return engine.view().leader().isPresent() && health() != ReplicaHealth.CORRUPT;
     }
 
     ServedGroup served() {
@@ -150,47 +155,45 @@ final class HostedGroup implements Hosted {
     }
 
     @Override
-    public void moveIn() {
-        node.loop().residents().moveIn(id, replica);
-        node.steward().careFor(id, engine, served.state());
-        node.entrance().guard(served.watches());
+    public void register() {
+        node.loop().scheduler().register(id, replica);
+        node.reconciler().register(id, engine, served.state());
+        node.gate().register(served.watches());
         node.servers().serve(served);
     }
 
     @Override
-    public void moveOut() {
+    public void unregister() {
         node.servers().drop(id);
-        node.entrance().release(served.watches());
-        node.steward().forget(id);
-        node.loop().residents().moveOut(id);
-        shares.giveBack();
-        node.peers().forget(id);
-        node.figures().forget(id);
+        node.gate().unregister(served.watches());
+        node.reconciler().unregister(id);
+        node.loop().scheduler().unregister(id);
+        shares.release();
+        node.peers().removeGroup(id);
+        node.diskStats().remove(id);
     }
 
     @Override
-    public boolean hasFollowed(Members cluster) {
-        return id.isFirst() || Following.hasArrived(engine.status(), cluster);
+    public boolean hasSyncedMembers(Members cluster) {
+        return id.isFirst() || MembershipSync.isInSync(engine.status(), cluster);
     }
 
-    /**
-     * Transfers the leadership if this node has it. If that fails, the others hold an election.
-     */
-    CompletableFuture<Void> handOver() {
-        node.loop().post(id, new Arrival.Drain());
-        var over = new CompletableFuture<Void>();
-        var answer =
-                new ChangeAnswer() {
+    /** Transfers the leadership if this node has it. If that fails, the others hold an election. */
+    CompletableFuture<Void> transferLeadership() {
+        node.loop().post(id, new ReplicaInput.Drain());
+        var finished = new CompletableFuture<Void>();
+        var callback =
+                new ChangeCallback() {
                     @Override
-                    public void done(Standing standing, Optional<NodeId> leader) {
+                    public void done(ReplicaPosition standing, Optional<NodeId> leader) {
                         LOG.info("handed over to {} group={}", leader, id.value());
-                        over.complete(null);
+                        finished.complete(null);
                     }
 
                     @Override
                     public void failed(Failure failure) {
                         LOG.info("did not hand over: {} group={}", failure, id.value());
-                        over.complete(null);
+                        finished.complete(null);
                     }
                 };
         node.loop()
@@ -198,10 +201,13 @@ final class HostedGroup implements Hosted {
                         () -> {
                             if (replica.leads())
                                 node.loop()
-                                        .post(id, new Arrival.Transfer(Optional.empty(), answer));
-                            else over.complete(null);
+                                        .post(
+                                                id,
+                                                new ReplicaInput.Transfer(
+                                                        Optional.empty(), callback));
+                            else finished.complete(null);
                         });
-        return over;
+        return finished;
     }
 
     @Override
@@ -215,7 +221,7 @@ final class HostedGroup implements Hosted {
     }
 
     @Override
-    public boolean close(Duration patience) throws IOException {
-        return states.closeShelf(patience);
+    public boolean close(Duration timeout) throws IOException {
+        return states.closeDirectories(timeout);
     }
 }

@@ -2,24 +2,26 @@ package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
-import io.quorate.adapter.metrics.RingReading;
-import io.quorate.adapter.rocks.RocksFigures;
+import io.quorate.adapter.metrics.RingSample;
+import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.boot.storage.GroupStorage;
+import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.causal.RingSettings;
-import io.quorate.core.directory.Home;
-import io.quorate.core.dynamo.RingLimits;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Recovered;
-import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.replica.dynamo.RingPorts;
+import io.quorate.replica.dynamo.RingReplica;
+import io.quorate.replica.dynamo.RingStore;
+import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.CatchUpCheck;
 import io.quorate.replica.node.StartupGate.Progress;
-import io.quorate.replica.quorum.QuorumPorts;
-import io.quorate.replica.quorum.QuorumResident;
-import io.quorate.replica.quorum.RingStore;
-import io.quorate.replica.snapshot.StateKind;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,62 +33,68 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Connects the replica of one ring to the node. */
-final class HostedRing implements Hosted {
+final class HostedRing implements HostedReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedRing.class);
 
-    private final Commons node;
+    private final NodeContext node;
     private final GroupId id;
     private final RocksStores stores;
 
     private final StateThread states;
-    private final QuorumResident resident;
+    private final RingReplica replica;
     private final ServedRing served;
 
     static HostedRing open(
-            Commons node, StoreListener listener, Home home, long epoch, GroupStorage.Log log)
-            throws IOException, JournalDamaged {
-        Path path = Roster.states(node.config().node().dataDir(), home.group());
+            NodeContext node,
+            StoreListener listener,
+            KeyspaceLocation location,
+            long epoch,
+            GroupStorage.LogSource log)
+            throws IOException, JournalCorruptException {
+        Path path = RosterFile.statePath(node.config().node().dataDir(), location.group());
         var stores = new RocksStores(path, node.budgets().stores(), listener);
-        StateShelf shelf = StateShelf.open(Roster.open(path), stores, StateKind.RING);
+        StateDirectories directories =
+                StateDirectories.open(RosterFile.openStates(path), stores, StateKind.RING);
         try {
-            Recovered recovered =
-                    log.after(home.group(), RingStore.applied(shelf.live()), Members.NONE);
-            return new HostedRing(node, home, epoch, stores, shelf, recovered);
-        } catch (IOException | JournalDamaged refused) {
-            shelf.close();
+            RecoveredState recovered =
+                    log.after(
+                            location.group(), RingStore.applied(directories.live()), Members.NONE);
+            return new HostedRing(node, location, epoch, stores, directories, recovered);
+        } catch (IOException | JournalCorruptException refused) {
+            directories.close();
             throw refused;
         }
     }
 
     private HostedRing(
-            Commons node,
-            Home home,
+            NodeContext node,
+            KeyspaceLocation location,
             long epoch,
             RocksStores stores,
-            StateShelf shelf,
-            Recovered recovered) {
+            StateDirectories directories,
+            RecoveredState recovered) {
         this.node = node;
-        this.id = home.group();
+        this.id = location.group();
         this.stores = stores;
 
         this.states =
-                new StateThread(shelf, arrival -> node.loop().post(id, arrival), node.fatal());
+                new StateThread(directories, input -> node.loop().post(id, input), node.fatal());
         var ports =
-                new QuorumPorts(
-                        node.durability(),
+                new RingPorts(
+                        node.journalPort(),
                         node.peers().of(id),
                         states.work(),
-                        change -> node.steward().rings().ask(id, change),
+                        change -> node.reconciler().rings().requestChange(id, change),
                         System::currentTimeMillis,
                         node.loop()::pausedNanos,
                         note -> LOG.info("{} ring={}", note, id.value()));
-        this.resident =
-                new QuorumResident(
+        this.replica =
+                new RingReplica(
                         node.config().id(),
                         id,
-                        home.ring().orElseThrow(),
-                        shelf.live(),
+                        location.ring().orElseThrow(),
+                        directories.live(),
                         recovered,
                         ports,
                         RingLimits.defaults(),
@@ -95,11 +103,11 @@ final class HostedRing implements Hosted {
         this.served =
                 new ServedRing(
                         id,
-                        home.keyspace(),
+                        location.keyspace(),
                         epoch,
                         node.loop(),
-                        resident::ring,
-                        resident::status,
+                        replica::ring,
+                        replica::status,
                         node.peers()::up);
     }
 
@@ -108,46 +116,46 @@ final class HostedRing implements Hosted {
     }
 
     /** On the loop. */
-    RingReading reading() {
-        return new RingReading(id, served.keyspace().name(), resident.status());
+    RingSample stats() {
+        return new RingSample(id, served.keyspace().name(), replica.status());
     }
 
     @Override
     public Progress progress() {
-        return CatchUpCheck.of(resident.status(), node.loop().residents().hasRoom());
+        return CatchUpCheck.of(replica.status(), node.loop().scheduler().hasSpace());
     }
 
     @Override
     public boolean canServe() {
-        RingSettings settings = resident.ring().settings();
-        long up = reading().replicasUp(node.loop().residents().dead());
+        RingSettings settings = replica.ring().settings();
+        long up = stats().replicasUp(node.loop().scheduler().dead());
         return up >= Math.min(settings.r(), settings.w());
     }
 
     @Override
-    public Optional<RocksFigures> storeFigures() {
-        return stores.figures();
+    public Optional<RocksStats> storeStats() {
+        return stores.stats();
     }
 
     @Override
-    public void moveIn() {
-        node.loop().residents().moveIn(id, resident);
-        node.steward().rings().careFor(id, node.peers().of(id));
-        node.servers().serve(served, new StateSnapshots(states));
+    public void register() {
+        node.loop().scheduler().register(id, replica);
+        node.reconciler().rings().register(id, node.peers().of(id));
+        node.servers().serve(served, new StateThreadSnapshots(states));
     }
 
     @Override
-    public void moveOut() {
+    public void unregister() {
         node.servers().drop(id);
-        node.loop().residents().moveOut(id);
-        node.steward().rings().forget(id);
-        node.peers().forget(id);
-        node.figures().forget(id);
+        node.loop().scheduler().unregister(id);
+        node.reconciler().rings().unregister(id);
+        node.peers().removeGroup(id);
+        node.diskStats().remove(id);
     }
 
     @Override
-    public boolean hasFollowed(Members cluster) {
-        return resident.ring().hasFollowed(cluster.voters());
+    public boolean hasSyncedMembers(Members cluster) {
+        return replica.ring().matchesVoters(cluster.voters());
     }
 
     @Override
@@ -161,7 +169,7 @@ final class HostedRing implements Hosted {
     }
 
     @Override
-    public boolean close(Duration patience) throws IOException {
-        return states.closeShelf(patience);
+    public boolean close(Duration timeout) throws IOException {
+        return states.closeDirectories(timeout);
     }
 }

@@ -1,5 +1,13 @@
 package io.quorate.boot;
 
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.ExitCode;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.log.Logging;
+import io.quorate.boot.recovery.ClusterIdResolver;
+import io.quorate.boot.recovery.SoleSurvivor;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,35 +21,36 @@ public final class Main {
 
     /** Ends the process with an {@link ExitCode}. */
     public static void main(String[] arguments) {
-        Names.forgetSoon();
-        switch (Kvd.read(List.of(arguments), System.getenv())) {
-            case Kvd.Wish.Print print -> {
+        DnsCache.shortenTtl();
+        switch (KvdCommandLine.read(List.of(arguments), System.getenv())) {
+            case KvdCommandLine.Action.Print print -> {
                 System.out.print(print.text());
                 System.out.flush();
                 System.exit(
                         (System.out.checkError() ? ExitCode.CANNOT_START : ExitCode.DONE).code());
             }
-            case Kvd.Wish.Refused refused -> {
+            case KvdCommandLine.Action.UsageError refused -> {
                 System.err.print(refused.text());
                 System.exit(ExitCode.USAGE.code());
             }
-            case Kvd.Wish.Survive survive -> survive(survive.config());
-            case Kvd.Wish.Run run -> run(run.config());
+            case KvdCommandLine.Action.MakeSoleSurvivor makeSoleSurvivor ->
+                    makeSoleSurvivor(makeSoleSurvivor.config());
+            case KvdCommandLine.Action.Run run -> run(run.config());
         }
     }
 
-    private static void survive(KvdConfig config) {
+    private static void makeSoleSurvivor(KvdConfig config) {
         try {
-            String result = SoleSurvivor.make(config);
+            String result = SoleSurvivor.recover(config);
             Logging.flush();
             System.out.println(result);
             System.exit(ExitCode.DONE.code());
-        } catch (CannotStart why) {
+        } catch (StartupException why) {
             cannotStart(why);
         }
     }
 
-    private static void cannotStart(CannotStart why) {
+    private static void cannotStart(StartupException why) {
         Logging.print("kvd: " + why.getMessage());
         Logging.flush();
         System.exit(ExitCode.CANNOT_START.code());
@@ -54,30 +63,32 @@ public final class Main {
         Logger log = LoggerFactory.getLogger(Main.class);
         // The JVM's own handler would wait for standard error.
         Thread.setDefaultUncaughtExceptionHandler(
-                (_, broken) -> log.error("a thread has ended: {}", broken.getMessage(), broken));
+                (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
         try {
-            var node = Restarting.start(ItsCluster.of(config), broken -> halt(log, broken));
+            var node =
+                    NodeSupervisor.start(
+                            ClusterIdResolver.resolve(config), failure -> halt(log, failure));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
-        } catch (CannotStart why) {
+        } catch (StartupException why) {
             log.debug("cannot start", why);
             cannotStart(why);
-        } catch (RuntimeException | Error broken) {
+        } catch (RuntimeException | Error failure) {
             // Threads that have started already would keep the process alive.
-            halt(log, broken);
+            halt(log, failure);
         }
     }
 
     /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */
-    private static void stop(Restarting node) {
+    private static void stop(NodeSupervisor node) {
         node.close();
         Logging.flush();
         Runtime.getRuntime().halt(ExitCode.DONE.code());
     }
 
     /** Ends the process at once. The memory can no longer be trusted, but the disk can. */
-    private static void halt(Logger log, Throwable broken) {
-        log.error("halted: {}", broken.getMessage(), broken);
+    private static void halt(Logger log, Throwable failure) {
+        log.error("halted: {}", failure.getMessage(), failure);
         Logging.flush();
-        Runtime.getRuntime().halt(ExitCode.of(broken).code());
+        Runtime.getRuntime().halt(ExitCode.of(failure).code());
     }
 }

@@ -2,37 +2,47 @@ package io.quorate.boot;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.file.DiskReserve;
 import io.quorate.adapter.file.JournalThread;
-import io.quorate.adapter.file.Reserve;
 import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.Serving;
-import io.quorate.adapter.grpc.asking.OwnClient;
+import io.quorate.adapter.grpc.ServiceContext;
+import io.quorate.adapter.grpc.client.InternalClient;
 import io.quorate.adapter.grpc.digest.DigestCodec;
 import io.quorate.adapter.grpc.dynamo.DynamoCodec;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
-import io.quorate.adapter.loop.Glimpse;
+import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.NodeLoop;
-import io.quorate.adapter.metrics.Census;
 import io.quorate.adapter.metrics.NodeMetrics;
-import io.quorate.adapter.metrics.NodeReading;
+import io.quorate.adapter.metrics.NodeSample;
+import io.quorate.adapter.metrics.NodeStats;
+import io.quorate.boot.config.AdvertisedAddresses;
+import io.quorate.boot.config.HostPort;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.config.KvdVersion;
+import io.quorate.boot.console.ClusterConsole;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.log.Logging;
+import io.quorate.boot.storage.GroupStorage;
+import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Limits;
-import io.quorate.replica.ReplicaStatus;
-import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.ReplicaLimits;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.GroupMailbox;
-import io.quorate.replica.node.PassPosts;
-import io.quorate.replica.node.Steward;
+import io.quorate.replica.node.GroupReconciler;
+import io.quorate.replica.node.JournalBatcher;
+import io.quorate.replica.node.LostDiskGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,56 +69,56 @@ public final class Node implements AutoCloseable {
     private static final long STOP_SECONDS_MAX = 5;
 
     /** How long clients of a stopping node may take to get their responses. */
-    private static final long ANSWER_MILLIS_MAX = 2_000;
+    private static final long DRAIN_MILLIS_MAX = 2_000;
 
     /** How many election timeouts a stopping leader waits until another member leads. */
-    private static final int HAND_OVER_TIMEOUTS = 4;
+    private static final int TRANSFER_ELECTION_TIMEOUTS = 4;
 
-    private final Storage storage;
+    private final NodeStorage storage;
     private final EventLoopGroup loops;
     private final NodeLoop loop;
     private final JournalThread journal;
-    private final PassPosts posts;
-    private final Hosting hosting;
-    private final Commons commons;
+    private final JournalBatcher journalBatcher;
+    private final GroupHost groupHost;
+    private final NodeContext context;
     private final HostedGroup first;
-    private final Lookout lookout;
-    private final Glimpse<Census> census;
+    private final SwimWiring swim;
+    private final LoopValue<NodeStats> nodeStats;
     private final ExecutorService pool;
     private final GrpcPeers peers;
     private final GrpcServers servers;
     private final EventLoop eventLoop;
     private final NodeMetrics metrics;
 
-    private final Happenings happenings = new Happenings();
+    private final RecentEvents events = new RecentEvents();
     private final EventLoopGroup consoleLoops = EventLoops.one("console");
-    private final OwnClient ownClient;
+    private final InternalClient ownClient;
     private final ClusterConsole console;
-    private final Duration handOverMax;
+    private final Duration transferTimeout;
     private Optional<HttpServer> http = Optional.empty();
     private boolean isListening;
 
     /**
      * Starts a node.
      *
-     * @param config with the cluster that {@link ItsCluster} has found
+     * @param config with the cluster that {@code ClusterIdResolver} has found
      * @param fatal learns of failures that no node survives; it must end the process
-     * @throws CannotStart if the data directory or an address is not available; the process should
-     *     end
+     * @throws StartupException if the data directory or an address is not available; the process
+     *     should end
      */
-    public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws CannotStart {
-        var metrics = new NodeMetrics(config.id(), Version.current());
-        metrics.watchLog(Logging::linesUnread, Logging::linesSuppressed);
-        Storage storage = Storage.open(config, Measuring.store(metrics));
+    public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+        var metrics = new NodeMetrics(config.id(), KvdVersion.current());
+        metrics.watchLog(Logging::linesDropped, Logging::linesSuppressed);
+        NodeStorage storage = NodeStorage.open(config, MetricsWiring.store(metrics));
         storage.directory().warnings().forEach(LOG::warn);
-        Advertised.warnings(config).forEach(LOG::warn);
+        AdvertisedAddresses.warnings(config).forEach(LOG::warn);
         var node = new Node(config, storage, metrics, fatal);
         Members members = node.status().engine().members();
-        Advertised.strangers(config, members).forEach(LOG::warn);
+        AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
             node.openGroups(config);
             node.listen(config);
-        } catch (CannotStart refused) {
+        } catch (StartupException refused) {
             node.close();
             throw refused;
         }
@@ -116,27 +126,32 @@ public final class Node implements AutoCloseable {
     }
 
     private Node(
-            KvdConfig config, Storage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
+            KvdConfig config, NodeStorage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
         this.storage = storage;
         this.metrics = metrics;
-        this.handOverMax = config.consensus().electionTimeout().multipliedBy(HAND_OVER_TIMEOUTS);
+        this.transferTimeout =
+                config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
         this.loops = EventLoops.one("loop");
-        this.pool = Pool.start(loops::isShuttingDown, fatal);
+        this.pool = ReadPool.start(loops::isShuttingDown, fatal);
         this.eventLoop = loops.next();
         this.loop =
-                new NodeLoop(eventLoop, Limits.defaults().requestsMax(), metrics::turnTook, fatal);
-        this.hosting = new Hosting(storage.roster(), this::commons);
+                new NodeLoop(
+                        eventLoop,
+                        ReplicaLimits.defaults().requestsMax(),
+                        metrics::turnTook,
+                        fatal);
+        this.groupHost = new GroupHost(storage.roster(), this::context);
         Directory directory = storage.roster().directory();
-        var steward = new Steward(config.id(), directory, loop.residents(), hosting);
-        var figures = new DiskFigures(storage.journal(), directory);
+        var reconciler = new GroupReconciler(config.id(), directory, loop.scheduler(), groupHost);
+        var diskStats = new DiskStatsTracker(storage.journal(), directory);
         this.journal =
                 new JournalThread(
                         storage.journal(),
-                        Reserve.of(storage.directory().path(), this::isStoppedByQuota),
-                        new JournalPosts(loop, figures, metrics, fatal));
-        this.posts = new PassPosts(journal::post, loop.residents()::hasTurnsLeft);
-        var entrance = new Entrance(config, storage, loop.residents(), eventLoop, happenings);
-        Belonging belonging = entrance.belonging();
+                        DiskReserve.of(storage.directory().path(), this::isStoppedByQuota),
+                        new JournalWiring(loop, diskStats, metrics, fatal));
+        this.journalBatcher = new JournalBatcher(journal::post, loop.scheduler()::hasTurnsLeft);
+        var gate = new ServingGate(config, storage, loop.scheduler(), eventLoop, events);
+        LostDiskGuard lostDiskGuard = gate.lostDiskGuard();
 
         this.peers =
                 new GrpcPeers(
@@ -146,66 +161,67 @@ public final class Node implements AutoCloseable {
                         storage.state()::clusterVersion,
                         new DynamoCodec(
                                 new DigestCodec(
-                                        new SnapshotCodec(PaxosParts.codec(RaftParts.codec())))),
-                        new MetPeers(storage.directory().knownPeers()),
-                        belonging,
-                        Measuring.peers(metrics),
+                                        new SnapshotCodec(
+                                                PaxosFactory.codec(RaftFactory.codec())))),
+                        new KnownPeersAdapter(storage.directory().knownPeers()),
+                        lostDiskGuard,
+                        MetricsWiring.peers(metrics),
                         movedTo(config));
         this.servers =
                 new GrpcServers(
-                        new Serving(
+                        new ServiceContext(
                                 eventLoop,
                                 peers,
-                                hosting,
+                                groupHost,
                                 CallMemory.ofProcess(),
                                 pool,
                                 storage.budgets().backups(),
-                                Measuring.calls(metrics),
+                                MetricsWiring.calls(metrics),
                                 loop::pausedNanos,
-                                loop.residents()::refusal),
+                                loop.scheduler()::refusal),
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
-                        steward.rings().before(loop, peers),
+                        reconciler.rings().intercept(loop, peers),
                         storage.budgets().descriptors().clientConnections(1));
-        this.commons =
-                new Commons(
+        this.context =
+                new NodeContext(
                         config,
                         storage.budgets(),
                         eventLoop,
                         loop,
-                        steward,
+                        reconciler,
                         journal,
-                        loop.residents().watched(posts),
-                        figures,
+                        loop.scheduler().watched(journalBatcher),
+                        diskStats,
                         peers,
                         servers,
-                        entrance,
+                        gate,
                         pool,
                         metrics,
-                        happenings,
+                        events,
                         fatal);
         this.first =
                 new HostedGroup(
-                        commons,
+                        context,
                         GroupId.FIRST,
                         config.consensus().engine(),
                         GroupStorage.first(storage));
-        this.lookout = new Lookout(commons);
-        this.census = new Glimpse<>(eventLoop, () -> hosting.census(lookout.status()));
+        this.swim = new SwimWiring(context);
+        this.nodeStats = new LoopValue<>(eventLoop, () -> groupHost.nodeStats(swim.status()));
         this.ownClient =
-                new OwnClient(
+                new InternalClient(
                         consoleLoops,
                         config.cluster().id(),
                         () -> ownAddress(config.addresses().clientListen()),
-                        hosting::homeOf);
-        this.console = new ClusterConsole(config, ownClient, metrics, census, happenings);
+                        groupHost::locationOf);
+        this.console = new ClusterConsole(config, ownClient, metrics, nodeStats, events);
 
-        metrics.watchFaults(loop.residents()::isDiskStalled, entrance::isRefused);
-        metrics.watch(status().engine().members().ids(), this::status, this::reading);
+        metrics.watchFaults(loop.scheduler()::isDiskStalled, gate::isRefused);
+        metrics.watch(status().engine().members().ids(), this::status, this::metricsSnapshot);
     }
 
-    private Commons commons() {
-        return commons;
+    private NodeContext context() {
+        return context;
     }
 
     /** The status of group 1. */
@@ -213,17 +229,17 @@ public final class Node implements AutoCloseable {
         return first.status();
     }
 
-    private void openGroups(KvdConfig config) throws CannotStart {
+    private void openGroups(KvdConfig config) throws StartupException {
         try {
-            hosting.begin(first, GroupStorage.Log.in(storage.journal(), config.id()));
-        } catch (IOException | JournalDamaged refused) {
-            throw new CannotStart(refused.getMessage(), refused);
+            groupHost.start(first, GroupStorage.LogSource.in(storage.journal(), config.id()));
+        } catch (IOException | JournalCorruptException refused) {
+            throw new StartupException(refused.getMessage(), refused);
         } finally {
             journal.start();
         }
     }
 
-    private void listen(KvdConfig config) throws CannotStart {
+    private void listen(KvdConfig config) throws StartupException {
         try {
             servers.start();
             http =
@@ -234,26 +250,26 @@ public final class Node implements AutoCloseable {
                                     HttpLimits.of(
                                             storage.budgets().descriptors().httpConnections())));
         } catch (IOException refused) {
-            throw new CannotStart(refused.getMessage(), refused);
+            throw new StartupException(refused.getMessage(), refused);
         }
-        lookout.listen();
+        swim.listen();
         isListening = true;
         loop.start(
                 now -> {
-                    posts.handOver();
-                    commons.steward().look(now);
-                    hosting.health().check(now);
+                    journalBatcher.flush();
+                    context.reconciler().reconcile(now);
+                    groupHost.health().check(now);
                     peers.flush();
                 });
         loop.postAll(
-                new Arrival.Met(
+                new ReplicaInput.PeerConnected(
                         config.id(), storage.directory().incarnation(), ClusterVersion.NEWEST));
         eventLoop.execute(peers::open);
         LOG.info(
                 "node={} cluster={} version={} clients={} peers={} http={} data={}",
                 config.id(),
                 "%016x".formatted(config.cluster().id()),
-                Version.current(),
+                KvdVersion.current(),
                 config.addresses().clientListen(),
                 config.addresses().peerListen(),
                 config.addresses().httpListen(),
@@ -267,11 +283,12 @@ public final class Node implements AutoCloseable {
     }
 
     private HttpServer.Pages pages(KvdConfig config) {
-        var readiness = new Readiness(first.served().arrivals(), loop::run, hosting.health());
+        var readiness =
+                new ReadinessProbe(first.served().arrivals(), loop::run, groupHost.health());
         return new HttpServer.Pages(
-                new Liveness(first.served().arrivals()),
+                new LivenessProbe(first.served().arrivals()),
                 readiness,
-                readiness::askForAnyKeyspace,
+                readiness::checkAnyKeyspace,
                 metrics::scrape,
                 console,
                 List.of(
@@ -282,20 +299,20 @@ public final class Node implements AutoCloseable {
 
     /** Whether a store takes no writes until this node is started again. */
     boolean isStoppedByQuota() {
-        return hosting.isStoppedByQuota();
+        return groupHost.isStoppedByQuota();
     }
 
-    private NodeReading reading() {
-        return new NodeReading(
+    private NodeSample metricsSnapshot() {
+        return new NodeSample(
                 status(),
-                census.get(),
+                nodeStats.get(),
                 loop.mailboxDepth(),
                 loop.refused() + servers.requestsRefused(),
                 servers.connections(),
                 servers.connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
-                Measuring.calls(servers.calls()),
-                Measuring.disk(first.served().storage(), storage.directory().path()),
-                Measuring.stores(hosting.held(Hosted.class)));
+                MetricsWiring.calls(servers.calls()),
+                MetricsWiring.disk(first.served().storage(), storage.directory().path()),
+                MetricsWiring.stores(groupHost.replicas(HostedReplica.class)));
     }
 
     private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
@@ -306,22 +323,22 @@ public final class Node implements AutoCloseable {
         return addresses;
     }
 
-    private static Identity identity(KvdConfig config, Storage storage) {
-        return new Identity(
+    private static LocalNodeInfo identity(KvdConfig config, NodeStorage storage) {
+        return new LocalNodeInfo(
                 config.cluster().id(),
                 config.id(),
                 storage.directory().incarnation(),
                 config.addresses().advertiseClient().toString(),
                 config.advertisePeer().toString(),
-                Version.current(),
+                KvdVersion.current(),
                 config.consensus().engine().word(),
                 config.node().zone(),
                 storage.budgets().descriptors().storesCreatedMax());
     }
 
     /**
-     * Shuts down gracefully: transfers the leadership, responds to waiting requests, stops all parts, and leaves the disk in
-     * order.
+     * Shuts down gracefully: transfers the leadership, responds to waiting requests, stops all
+     * parts, and leaves the disk in order.
      */
     @Override
     public void close() {
@@ -329,34 +346,34 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * @param patience how long to wait for work on a snapshot; if it takes longer, the data
+     * @param timeout how long to wait for work on a snapshot; if it takes longer, the data
      *     directory stays locked until the process ends
      */
-    void close(Duration patience) {
-        close(patience, Duration.ofMillis(ANSWER_MILLIS_MAX));
+    void close(Duration timeout) {
+        close(timeout, Duration.ofMillis(DRAIN_MILLIS_MAX));
     }
 
     /**
-     * @param answerMax how long clients may take to get their responses
+     * @param drainTimeout how long clients may take to get their responses
      */
-    void close(Duration patience, Duration answerMax) {
+    void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
-        if (isListening) hosting.handOver(handOverMax);
+        if (isListening) groupHost.transferLeaderships(transferTimeout);
         servers.stop();
-        loop.stop(answerMax);
-        servers.stopNow(answerMax.toMillis());
+        loop.stop(drainTimeout);
+        servers.stopNow(drainTimeout.toMillis());
         eventLoop.execute(peers::close);
         // Probes are served as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
         ownClient.close();
         var _ = consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        hosting.stopWork();
+        groupHost.stopWork();
         try {
             journal.close();
             loops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
             pool.close();
             metrics.close();
-            if (!hosting.close(patience)) {
+            if (!groupHost.close(timeout)) {
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"
                                 + " lacks");

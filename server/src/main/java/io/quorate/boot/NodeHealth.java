@@ -1,11 +1,12 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.metrics.RingReading;
-import io.quorate.core.directory.Home;
-import io.quorate.core.dynamo.Condition;
+import io.quorate.adapter.metrics.RingSample;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.ReplicaHealth;
-import io.quorate.replica.node.Residents;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.StartupGate;
 import io.quorate.replica.node.StartupGate.Progress;
 
@@ -31,31 +32,31 @@ final class NodeHealth {
 
     static final String DISK_HANGS = "the disk hangs";
 
-    private final Hosting hosting;
-    private final Supplier<Commons> node;
+    private final GroupHost groupHost;
+    private final Supplier<NodeContext> node;
     private final StartupGate gate = new StartupGate();
     private long nowNanos;
     private long nextCheckNanos = Long.MIN_VALUE;
     private boolean wasDiskStalled;
 
-    NodeHealth(Hosting hosting, Supplier<Commons> node) {
-        this.hosting = hosting;
+    NodeHealth(GroupHost groupHost, Supplier<NodeContext> node) {
+        this.groupHost = groupHost;
         this.node = node;
     }
 
-    private Residents residents() {
-        return node.get().loop().residents();
+    private GroupScheduler scheduler() {
+        return node.get().loop().scheduler();
     }
 
     /** Any thread may call this. */
     boolean isDiskStalled() {
-        return residents().isDiskStalled();
+        return scheduler().isDiskStalled();
     }
 
     /** The loop calls this after each pass. */
     void check(long now) {
         nowNanos = now;
-        if (wasDiskStalled != residents().isDiskStalled()) reportDisk();
+        if (wasDiskStalled != scheduler().isDiskStalled()) reportDisk();
         if (gate.isOpen() || now < nextCheckNanos) return;
         nextCheckNanos = now + CHECK_NANOS;
         updateGate(new TreeMap<>());
@@ -65,7 +66,7 @@ final class NodeHealth {
         wasDiskStalled = !wasDiskStalled;
         if (wasDiskStalled) {
             LOG.error("the disk hangs: the journal has made nothing durable for a second");
-            node.get().happenings().add(Happenings.Kind.ALARM, "this node's disk hangs");
+            node.get().events().add(RecentEvents.Kind.ALARM, "this node's disk hangs");
         } else {
             LOG.info("the disk no longer hangs");
         }
@@ -81,19 +82,20 @@ final class NodeHealth {
 
     private void updateGate(SortedMap<GroupId, Progress> all) {
         all.computeIfAbsent(GroupId.FIRST, this::progress);
-        for (Home home : hosting.directory().homes()) all.put(home.group(), progress(home.group()));
+        for (KeyspaceLocation location : groupHost.directory().locations())
+            all.put(location.group(), progress(location.group()));
         gate.update(nowNanos, all);
         if (gate.isOpen()) LOG.info("caught up in every group and ring that can serve");
     }
 
     private Progress progress(GroupId group) {
-        if (hosting.withoutFiles().contains(group)) return Progress.UNAVAILABLE;
-        return hosting.find(group).map(Hosted::progress).orElse(Progress.BEHIND);
+        if (groupHost.withoutDescriptors().contains(group)) return Progress.UNAVAILABLE;
+        return groupHost.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
     /** Why no client should be sent here, whatever group 1 can do; empty if nothing is known. */
     Optional<String> whyNotReady() {
-        if (residents().isDiskStalled()) return Optional.of(DISK_HANGS);
+        if (scheduler().isDiskStalled()) return Optional.of(DISK_HANGS);
         if (gate.awaited().isEmpty()) return Optional.empty();
         List<String> names = gate.awaited().stream().map(this::name).toList();
         return Optional.of("this node is catching up in " + String.join(", ", names));
@@ -101,23 +103,23 @@ final class NodeHealth {
 
     /** Whether clients of some keyspace outside group 1 can be served here. */
     boolean servesOtherKeyspace() {
-        if (residents().isRefusing() || whyNotReady().isPresent()) return false;
-        return hosting.directory().homes().stream()
-                .flatMap(home -> hosting.find(home.group()).stream())
-                .anyMatch(Hosted::canServe);
+        if (scheduler().isRefusing() || whyNotReady().isPresent()) return false;
+        return groupHost.directory().locations().stream()
+                .flatMap(location -> groupHost.find(location.group()).stream())
+                .anyMatch(HostedReplica::canServe);
     }
 
     /** The words that follow this member's name, one phrase for each problem. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
-        if (!residents().hasRoom()) problems.add(ReplicaHealth.DISK_FULL.predicate());
-        if (residents().isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
-        for (GroupId group : hosting.withoutFiles())
+        if (!scheduler().hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
+        if (scheduler().isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
+        for (GroupId group : groupHost.withoutDescriptors())
             problems.add("may open too few files for " + name(group));
-        hosting.held(HostedGroup.class).forEach(group -> addProblems(group, problems));
-        hosting.held(HostedRing.class).forEach(ring -> addProblems(ring.reading(), problems));
+        groupHost.replicas(HostedGroup.class).forEach(group -> addProblems(group, problems));
+        groupHost.replicas(HostedRing.class).forEach(ring -> addProblems(ring.stats(), problems));
         for (GroupId group : gate.awaited()) {
-            if (!group.isFirst()) problems.add(in(group, ReplicaHealth.BEHIND));
+            if (!group.isFirst()) problems.add(describe(group, ReplicaHealth.BEHIND));
         }
         return problems.stream().distinct().toList();
     }
@@ -126,30 +128,33 @@ final class NodeHealth {
         switch (group.health()) {
             case FIT, DISK_FULL, DISK_STALLED, STOPPING -> {}
             case DIVIDED, BEHIND, STORE_STALLED, CORRUPT ->
-                    problems.add(in(group.served().id(), group.health()));
+                    problems.add(describe(group.served().id(), group.health()));
         }
     }
 
-    private void addProblems(RingReading ring, List<String> problems) {
-        Condition condition = ring.status().condition();
-        if (condition == Condition.JOINING) problems.add(in(ring.id(), ReplicaHealth.BEHIND));
-        if (condition == Condition.DAMAGED) problems.add(in(ring.id(), ReplicaHealth.CORRUPT));
-        long up = ring.replicasUp(residents().dead());
+    private void addProblems(RingSample ring, List<String> problems) {
+        ReplicaCondition condition = ring.status().condition();
+        if (condition == ReplicaCondition.JOINING)
+            problems.add(describe(ring.id(), ReplicaHealth.BEHIND));
+        if (condition == ReplicaCondition.DAMAGED)
+            problems.add(describe(ring.id(), ReplicaHealth.CORRUPT));
+        long up = ring.replicasUp(scheduler().dead());
         if (up >= ring.replicasNeeded()) return;
         problems.add(
                 "reaches %d of the %d replicas that %s needs"
                         .formatted(up, ring.replicasNeeded(), name(ring.id())));
     }
 
-    private String in(GroupId group, ReplicaHealth health) {
+    private String describe(GroupId group, ReplicaHealth health) {
         return health.predicate() + (group.isFirst() ? "" : " in " + name(group));
     }
 
     private String name(GroupId group) {
-        return hosting.directory()
+        return groupHost
+                .directory()
                 .find(group)
-                .filter(home -> home.ring().isPresent())
-                .map(home -> "keyspace " + home.keyspace().name())
+                .filter(location -> location.ring().isPresent())
+                .map(location -> "keyspace " + location.keyspace().name())
                 .orElse("group " + group.value());
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.core;
 
 /**
- * Computes a machine's next timer deadline: the earliest of the times that its
- * parts name. Times are nanoseconds on the machine's clock, which may begin anywhere, so only their
- * differences are compared.
+ * Computes a machine's next timer deadline: the earliest of the times that its parts name. Times
+ * are nanoseconds on the machine's clock, which may begin anywhere, so only their differences are
+ * compared.
  */
 public final class Alarm {
 
@@ -21,7 +21,7 @@ public final class Alarm {
      * The first multiple of a period after a time. Regular work of many machines on one clock falls
      * together there, and so shares one wake-up and one packet.
      */
-    public static long nextBeat(long afterNanos, long periodNanos) {
+    public static long nextMultiple(long afterNanos, long periodNanos) {
         return afterNanos - Math.floorMod(afterNanos, periodNanos) + periodNanos;
     }
 

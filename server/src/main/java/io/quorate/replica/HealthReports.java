@@ -4,8 +4,10 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.engine.Bearings;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Input;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.api.ReplicaInput;
 
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,9 +19,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges the members' health within one group, so that only a healthy member is made its leader. A
- * member repeats its report while it has a problem, and one that reports nothing counts as healthy. So a
- * healthy group sends nothing, and a member of an older release may lead as before.
+ * Exchanges the members' health within one group, so that only a healthy member is made its leader.
+ * A member repeats its report while it has a problem, and one that reports nothing counts as
+ * healthy. So a healthy group sends nothing, and a member of an older release may lead as before.
  */
 final class HealthReports implements Timed {
 
@@ -29,36 +31,37 @@ final class HealthReports implements Timed {
     private static final long VALID_NANOS = 4 * REPEAT_NANOS;
 
     /**
-     * How long an unhealthy member leaves an election to the others. It may be the only one with the
-     * whole log, and a group with an unhealthy leader still serves reads.
+     * How long an unhealthy member leaves an election to the others. It may be the only one with
+     * the whole log, and a group with an unhealthy leader still serves reads.
      */
     private static final long ABSTAIN_NANOS = 2_000_000_000L;
 
     private record Received(ReplicaHealth health, long untilNanos) {}
 
     private final NodeId self;
-    private final Bearings bearings;
+    private final EngineView engineView;
     private final BiConsumer<NodeId, ReplicaHealth.Report> send;
-    private final SortedMap<NodeId, Received> troubled = new TreeMap<>();
+    private final SortedMap<NodeId, Received> reported = new TreeMap<>();
 
     /** The peers whose release can read a report. */
     private final SortedSet<NodeId> readers = new TreeSet<>();
 
     private final SortedSet<NodeId> disconnected = new TreeSet<>();
-    private SortedSet<NodeId> unfit = new TreeSet<>();
+    private SortedSet<NodeId> unhealthy = new TreeSet<>();
     private ReplicaHealth own = ReplicaHealth.FIT;
     private OptionalLong abstainsUntilNanos = OptionalLong.empty();
     private long repeatNanos;
 
-    HealthReports(NodeId self, Bearings bearings, BiConsumer<NodeId, ReplicaHealth.Report> send) {
+    HealthReports(
+            NodeId self, EngineView engineView, BiConsumer<NodeId, ReplicaHealth.Report> send) {
         this.self = self;
-        this.bearings = bearings;
+        this.engineView = engineView;
         this.send = send;
     }
 
-    void connected(Arrival.Met peer) {
+    void connected(ReplicaInput.PeerConnected peer) {
         if (peer.node().equals(self)) return;
-        troubled.remove(peer.node());
+        reported.remove(peer.node());
         disconnected.remove(peer.node());
         readers.remove(peer.node());
         if (peer.clusterVersion() < ClusterVersion.WITH_REPAIRS) return;
@@ -68,12 +71,12 @@ final class HealthReports implements Timed {
 
     void disconnected(NodeId peer) {
         readers.remove(peer);
-        if (bearings.members().find(peer).isPresent()) disconnected.add(peer);
+        if (engineView.members().find(peer).isPresent()) disconnected.add(peer);
     }
 
     void receive(long nowNanos, NodeId from, ReplicaHealth health) {
-        if (health == ReplicaHealth.FIT) troubled.remove(from);
-        else troubled.put(from, new Received(health, nowNanos + VALID_NANOS));
+        if (health == ReplicaHealth.FIT) reported.remove(from);
+        else reported.put(from, new Received(health, nowNanos + VALID_NANOS));
     }
 
     ReplicaHealth own() {
@@ -83,57 +86,58 @@ final class HealthReports implements Timed {
     /** A member's health, as far as this node knows. */
     ReplicaHealth of(NodeId member) {
         if (member.equals(self)) return own;
-        Received last = troubled.get(member);
+        Received last = reported.get(member);
         return last == null ? ReplicaHealth.FIT : last.health();
     }
 
     /** Whether a peer says that the group has diverged. A member that lags cannot see it itself. */
-    boolean isDivisionReported() {
-        return troubled.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
+    boolean isDivergenceReported() {
+        return reported.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }
 
     /** Whether another voter may be healthy enough to lead. */
-    boolean hasFitPeer() {
-        return fitPeers().findAny().isPresent();
+    boolean hasHealthyPeer() {
+        return healthyPeers().findAny().isPresent();
     }
 
     /** Whether a member is a voter that is healthy, and is not known to be down. */
-    boolean isFitPeer(NodeId member) {
-        return !disconnected.contains(member) && fitPeers().anyMatch(member::equals);
+    boolean isHealthyPeer(NodeId member) {
+        return !disconnected.contains(member) && healthyPeers().anyMatch(member::equals);
     }
 
-    private Stream<NodeId> fitPeers() {
-        return bearings.members().voters().stream()
+    private Stream<NodeId> healthyPeers() {
+        return engineView.members().voters().stream()
                 .filter(voter -> !voter.equals(self) && of(voter).mayLead());
     }
 
     /** Takes this member's health. Returns what the engine has to learn, if anything is new. */
-    Optional<Input.Unfit> update(long nowNanos, ReplicaHealth health) {
+    Optional<Input.Unhealthy> update(long nowNanos, ReplicaHealth health) {
         if (health != own) {
             own = health;
             reportToAll(nowNanos);
         }
-        if (own.mayLead() || bearings.leader().isPresent()) {
+        if (own.mayLead() || engineView.leader().isPresent()) {
             abstainsUntilNanos = OptionalLong.empty();
         } else if (abstainsUntilNanos.isEmpty()) {
             abstainsUntilNanos = OptionalLong.of(nowNanos + ABSTAIN_NANOS);
         }
-        if (own.mayLead() && troubled.isEmpty() && unfit.isEmpty()) return Optional.empty();
-        var now = new TreeSet<>(troubled.keySet());
+        if (own.mayLead() && reported.isEmpty() && unhealthy.isEmpty()) return Optional.empty();
+        var now = new TreeSet<>(reported.keySet());
         now.removeIf(peer -> of(peer).mayLead());
         if (abstains(nowNanos)) now.add(self);
-        if (now.equals(unfit)) return Optional.empty();
-        unfit = now;
-        return Optional.of(new Input.Unfit(now));
+        if (now.equals(unhealthy)) return Optional.empty();
+        unhealthy = now;
+        return Optional.of(new Input.Unhealthy(now));
     }
 
     private boolean abstains(long nowNanos) {
-        if (own.mayLead() || fitPeers().allMatch(peer -> disconnected.contains(peer))) return false;
+        if (own.mayLead() || healthyPeers().allMatch(peer -> disconnected.contains(peer)))
+            return false;
         return abstainsUntilNanos.isEmpty() || nowNanos - abstainsUntilNanos.getAsLong() < 0;
     }
 
     private void reportToAll(long nowNanos) {
-        repeatNanos = Alarm.nextBeat(nowNanos, REPEAT_NANOS);
+        repeatNanos = Alarm.nextMultiple(nowNanos, REPEAT_NANOS);
         readers.forEach(this::report);
     }
 
@@ -143,7 +147,7 @@ final class HealthReports implements Timed {
 
     @Override
     public void tick(long nowNanos) {
-        troubled.values().removeIf(last -> nowNanos - last.untilNanos() >= 0);
+        reported.values().removeIf(last -> nowNanos - last.untilNanos() >= 0);
         if (own != ReplicaHealth.FIT && nowNanos - repeatNanos >= 0) reportToAll(nowNanos);
     }
 
@@ -151,6 +155,6 @@ final class HealthReports implements Timed {
     public void arm(Alarm alarm) {
         if (own != ReplicaHealth.FIT) alarm.at(repeatNanos);
         abstainsUntilNanos.ifPresent(alarm::ifAhead);
-        for (Received last : troubled.values()) alarm.at(last.untilNanos());
+        for (Received last : reported.values()) alarm.at(last.untilNanos());
     }
 }

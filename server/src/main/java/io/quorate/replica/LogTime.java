@@ -3,10 +3,10 @@ package io.quorate.replica;
 import java.util.OptionalLong;
 
 /**
- * The log time, the clock of lease and TTL expiry, as a leader continues it: the time that the log had reached when this node
- * led with everything applied, plus the monotonic time since then. So no other node's clock is
- * trusted, a change of leader never brings a deadline nearer, and time without a leader does not
- * count.
+ * The log time, the clock of lease and TTL expiry, as a leader continues it: the time that the log
+ * had reached when this node led with everything applied, plus the monotonic time since then. So no
+ * other node's clock is trusted, a change of leader never brings a deadline nearer, and time
+ * without a leader does not count.
  */
 final class LogTime {
 
@@ -17,7 +17,7 @@ final class LogTime {
     private boolean isKnown;
 
     /** This node does not lead, or has not applied everything from before its leadership. */
-    void forget() {
+    void reset() {
         isKnown = false;
     }
 

@@ -2,7 +2,11 @@ package io.quorate.replica;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Input;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +17,8 @@ import java.util.Optional;
 /** The callers that wait for a change of the membership or of the leader, by request number. */
 final class PendingChanges {
 
-    private final Map<Long, ChangeAnswer> memberships = new LinkedHashMap<>();
-    private final Map<Long, ChangeAnswer> transfers = new LinkedHashMap<>();
+    private final Map<Long, ChangeCallback> memberships = new LinkedHashMap<>();
+    private final Map<Long, ChangeCallback> transfers = new LinkedHashMap<>();
     private long lastRequest;
 
     int size() {
@@ -22,40 +26,40 @@ final class PendingChanges {
     }
 
     /** The engine's input for a change of the members. Its caller waits from now on. */
-    Input reconfigure(Target target, ChangeAnswer answer) {
-        memberships.put(++lastRequest, answer);
+    Input reconfigure(TargetMembership target, ChangeCallback callback) {
+        memberships.put(++lastRequest, callback);
         return new Input.Reconfigure(lastRequest, target);
     }
 
     /** The engine's input for a change of the leader. Its caller waits from now on. */
-    Input.TransferLeadership transfer(Arrival.Transfer transfer) {
-        transfers.put(++lastRequest, transfer.answer());
+    Input.TransferLeadership transfer(ReplicaInput.Transfer transfer) {
+        transfers.put(++lastRequest, transfer.callback());
         return new Input.TransferLeadership(lastRequest, transfer.to());
     }
 
     /** The engine's input for a leadership transfer that no caller waits for. */
-    Input handOver() {
+    Input internalTransfer() {
         return new Input.TransferLeadership(++lastRequest, Optional.empty());
     }
 
     /** The same, to one voter. */
-    Input handOver(NodeId to) {
+    Input internalTransfer(NodeId to) {
         return new Input.TransferLeadership(++lastRequest, Optional.of(to));
     }
 
-    void done(long request, Standing standing, Optional<NodeId> leader) {
-        ChangeAnswer answer = take(request);
-        if (answer != null) answer.done(standing, leader);
+    void done(long request, ReplicaPosition position, Optional<NodeId> leader) {
+        ChangeCallback callback = remove(request);
+        if (callback != null) callback.done(position, leader);
     }
 
     void refused(long request, Failure failure) {
-        ChangeAnswer answer = take(request);
-        if (answer != null) answer.failed(failure);
+        ChangeCallback callback = remove(request);
+        if (callback != null) callback.failed(failure);
     }
 
-    private ChangeAnswer take(long request) {
-        ChangeAnswer answer = memberships.remove(request);
-        return answer == null ? transfers.remove(request) : answer;
+    private ChangeCallback remove(long request) {
+        ChangeCallback callback = memberships.remove(request);
+        return callback == null ? transfers.remove(request) : callback;
     }
 
     /** Fails the callers whose change may be in the log. */
@@ -69,9 +73,9 @@ final class PendingChanges {
         fail(transfers, failure);
     }
 
-    private static void fail(Map<Long, ChangeAnswer> waiting, Failure failure) {
-        List<ChangeAnswer> all = new ArrayList<>(waiting.values());
+    private static void fail(Map<Long, ChangeCallback> waiting, Failure failure) {
+        List<ChangeCallback> all = new ArrayList<>(waiting.values());
         waiting.clear();
-        for (ChangeAnswer answer : all) answer.failed(failure);
+        for (ChangeCallback callback : all) callback.failed(failure);
     }
 }

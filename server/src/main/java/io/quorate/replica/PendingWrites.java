@@ -4,6 +4,9 @@ import io.quorate.core.Alarm;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,22 +17,22 @@ import java.util.function.Predicate;
 /**
  * The writes that callers wait for. First they wait by request number, and then, once the engine
  * has given them an index, by their position in the log. They continue to wait after their leader
- * has stepped down, because the next leader's entry at that index decides the outcome, whether it is
- * theirs or another.
+ * has stepped down, because the next leader's entry at that index decides the outcome, whether it
+ * is theirs or another.
  */
 final class PendingWrites {
 
     /** How long writes wait after their leadership has ended: the time of several elections. */
-    static final long PATIENCE_NANOS = 2_000_000_000L;
+    static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-    private record Waiting(long term, WriteAnswer answer, long untilNanos) {
+    private record Waiting(long term, WriteCallback callback, long untilNanos) {
 
         Waiting until(long nanos) {
-            return new Waiting(term, answer, Math.min(untilNanos, nanos));
+            return new Waiting(term, callback, Math.min(untilNanos, nanos));
         }
     }
 
-    private final Map<Long, WriteAnswer> proposed = new LinkedHashMap<>();
+    private final Map<Long, WriteCallback> proposed = new LinkedHashMap<>();
     private final Map<Long, Waiting> byIndex = new LinkedHashMap<>();
 
     /** When the first such write stops waiting. */
@@ -39,18 +42,18 @@ final class PendingWrites {
         return proposed.size() + byIndex.size();
     }
 
-    void proposed(long request, WriteAnswer answer) {
-        proposed.put(request, answer);
+    void proposed(long request, WriteCallback callback) {
+        proposed.put(request, callback);
     }
 
     void accepted(LogId first, List<Long> requests) {
         long index = first.index();
         for (long request : requests) {
-            WriteAnswer answer = proposed.remove(request);
+            WriteCallback callback = proposed.remove(request);
             Waiting replaced =
-                    byIndex.put(index, new Waiting(first.term(), answer, Long.MAX_VALUE));
+                    byIndex.put(index, new Waiting(first.term(), callback, Long.MAX_VALUE));
             if (replaced != null) {
-                replaced.answer()
+                replaced.callback()
                         .failed(
                                 new Failure.OutcomeUnknown(
                                         "another leader has replaced its entry in the log"));
@@ -66,10 +69,10 @@ final class PendingWrites {
     /** The leadership in which these writes entered the log has ended. */
     void leadershipEnded(long nowNanos) {
         if (byIndex.isEmpty()) return;
-        long until = nowNanos + PATIENCE_NANOS;
+        long until = nowNanos + TIMEOUT_NANOS;
         byIndex.replaceAll((index, waiting) -> waiting.until(until));
         dueNanos = Math.min(dueNanos, until);
-        for (Waiting waiting : byIndex.values()) waiting.answer().leadershipEnded();
+        for (Waiting waiting : byIndex.values()) waiting.callback().leadershipEnded();
     }
 
     /** Fails the writes that have timed out. Returns how many there were. */
@@ -95,7 +98,7 @@ final class PendingWrites {
                         .mapToLong(Waiting::untilNanos)
                         .min()
                         .orElse(Long.MAX_VALUE);
-        for (Waiting waiting : ended) waiting.answer().failed(failure);
+        for (Waiting waiting : ended) waiting.callback().failed(failure);
         return ended.size();
     }
 
@@ -103,14 +106,14 @@ final class PendingWrites {
      * An entry was applied. The write at its index gets the outcome. If the entry is another one,
      * the write has never taken effect, and its caller learns that.
      */
-    void applied(Entry entry, Outcome outcome, Standing standing) {
+    void applied(Entry entry, Outcome outcome, ReplicaPosition position) {
         if (byIndex.isEmpty()) return;
         Waiting waiting = byIndex.remove(entry.index());
         if (waiting == null) return;
         if (waiting.term() == entry.term()) {
-            waiting.answer().done(outcome, standing);
+            waiting.callback().done(outcome, position);
         } else {
-            waiting.answer().failed(new Failure.NotLeader(Optional.empty()));
+            waiting.callback().failed(new Failure.NotLeader(Optional.empty()));
         }
     }
 }

@@ -4,23 +4,32 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
 import io.quorate.core.command.Outcome;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.digest.CorruptionChecker;
 import io.quorate.replica.digest.DigestMessage;
-import io.quorate.replica.digest.Digests;
-import io.quorate.replica.history.Keeping;
-import io.quorate.replica.history.PageRead;
-import io.quorate.replica.history.Removal;
+import io.quorate.replica.history.AutoCompactor;
+import io.quorate.replica.history.HistoryPurger;
+import io.quorate.replica.history.PurgePageResult;
+import io.quorate.replica.read.ReadQueue;
+import io.quorate.replica.read.ReadServer;
+import io.quorate.replica.read.SingleMemberReads;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
@@ -33,34 +42,34 @@ import java.util.Queue;
  * One group's replica on this node. It drives the engine, the state machine and all waiting
  * requests in turns. One loop owns it. It never blocks and never calls itself.
  */
-public final class Replica implements Resident {
+public final class Replica implements GroupReplica {
 
     /** A member with more committed entries than this to apply would be slow to begin leading. */
     private static final long BEHIND_ENTRIES = 10_000;
 
     private final Engine engine;
-    private final Bearings bearings;
+    private final EngineView engineView;
     private final KeyValueMachine state;
     private final ReplicaPorts ports;
 
-    private final Raising raising;
-    private final Clocking clocking;
-    private final Serving serving;
-    private final Solitude solitude;
-    private final Proposing writes;
-    private final Reads reads;
+    private final VersionUpgrader versionUpgrader;
+    private final LogTimeProposer logTime;
+    private final ReadServer readServer;
+    private final SingleMemberReads singleMemberReads;
+    private final ProposalQueue writes;
+    private final ReadQueue reads;
     private final PendingChanges changes = new PendingChanges();
-    private final Lingering lingering;
-    private final Applying applying;
-    private final Compaction compaction;
-    private final Removal removal;
-    private final Snapshotting snapshots;
-    private final Fitness fitness = new Fitness();
+    private final ApplyDelay applyDelay;
+    private final Applier applier;
+    private final JournalTrimmer trimmer;
+    private final HistoryPurger historyPurger;
+    private final SnapshotCoordinator snapshots;
+    private final LeaderHealth leaderHealth = new LeaderHealth();
     private final HealthReports health;
-    private final Division division;
-    private final Digests digests;
-    private final Admission admission;
-    private final Effects effects;
+    private final DivergenceResolver divergence;
+    private final CorruptionChecker corruptionChecker;
+    private final AdmissionControl admission;
+    private final EffectDispatcher effects;
     private final List<Timed> timed;
 
     private Members connected;
@@ -74,65 +83,85 @@ public final class Replica implements Resident {
             Engine engine,
             KeyValueMachine state,
             ReplicaPorts ports,
-            Limits limits,
-            Rates rates) {
+            ReplicaLimits limits,
+            NodeQuotas quotas) {
         this.engine = engine;
-        this.bearings = engine.bearings();
+        this.engineView = engine.view();
         this.state = state;
         this.ports = ports;
-        this.isNew = !group.isFirst() && bearings.round() == 0;
-        this.raising = new Raising(bearings, state);
-        this.clocking = new Clocking(bearings, state);
-        this.serving = new Serving(bearings, state);
-        this.solitude = new Solitude(bearings);
-        this.writes = new Proposing(state, rates.leases(), clocking, ports.observer());
-        this.removal = new Removal(state, ports.history(), limits.history());
-        this.reads = new Reads(serving, ports.observer());
+        this.isNew = !group.isFirst() && engineView.round() == 0;
+        this.versionUpgrader = new VersionUpgrader(engineView, state);
+        this.logTime = new LogTimeProposer(engineView, state);
+        this.readServer = new ReadServer(engineView, state);
+        this.singleMemberReads = new SingleMemberReads(engineView);
+        this.writes = new ProposalQueue(state, quotas.leases(), logTime, ports.observer());
+        this.historyPurger = new HistoryPurger(state, ports.history(), limits.history());
+        this.reads = new ReadQueue(readServer, ports.observer());
         // The node's other groups wait for the directory in group 1.
-        this.lingering = new Lingering(group.isFirst() ? () -> true : this::isStateNeeded);
-        this.applying = new Applying(state, limits, lingering);
+        this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
+        this.applier = new Applier(state, limits, applyDelay);
         this.snapshots =
-                new Snapshotting(group, ports, limits, rates, engine, this.new Snapshotted());
-        this.compaction =
-                new Compaction(group, ports.durability(), ports.flusher(), limits, snapshots);
-        var judged =
-                new Judged(group, ports, writes, snapshots, state, this::conceal, this::reveal);
-        this.digests =
-                new Digests(
-                        self,
-                        bearings,
-                        state,
-                        ports.scrubbing(),
-                        limits.digests(),
-                        rates.scrubs(),
-                        rates.scans(),
-                        judged);
-        this.admission = new Admission(bearings, fitness, applying, digests);
-        this.effects =
-                new Effects(
+                new SnapshotCoordinator(
+                        group, ports, limits, quotas, engine, this.new SnapshotActions());
+        this.trimmer =
+                new JournalTrimmer(group, ports.journal(), ports.flusher(), limits, snapshots);
+        var corruptionActions =
+                new CorruptionActions(
                         group,
-                        bearings,
                         ports,
-                        new Promises(),
-                        applying,
+                        writes,
+                        snapshots,
+                        state,
+                        this::stopServing,
+                        this::resumeServing);
+        this.corruptionChecker =
+                new CorruptionChecker(
+                        self,
+                        engineView,
+                        state,
+                        ports.scrubReads(),
+                        limits.digests(),
+                        quotas.scrubs(),
+                        quotas.scans(),
+                        corruptionActions);
+        this.admission = new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker);
+        this.effects =
+                new EffectDispatcher(
+                        group,
+                        engineView,
+                        ports,
+                        new DeferredSends(),
+                        applier,
                         writes,
                         reads,
                         changes,
-                        serving,
+                        readServer,
                         snapshots,
-                        compaction);
+                        trimmer);
         this.health =
                 new HealthReports(
-                        self, bearings, (to, report) -> ports.outbox().send(group, to, report));
-        this.division = new Division(self, bearings, state, writes, changes, health, this::step);
-        var keeping = new Keeping(state, limits.history().keep());
-        var upkeep = new Upkeep(state, writes, admission, raising, keeping, clocking);
-        this.timed = List.of(reads, snapshots, digests, writes, upkeep, removal, health, division);
-        digests.begin();
+                        self, engineView, (to, report) -> ports.outbox().send(group, to, report));
+        this.divergence =
+                new DivergenceResolver(
+                        self, engineView, state, writes, changes, health, this::step);
+        var autoCompactor = new AutoCompactor(state, limits.history().retention());
+        var leaderTasks =
+                new LeaderTasks(state, writes, admission, versionUpgrader, autoCompactor, logTime);
+        this.timed =
+                List.of(
+                        reads,
+                        snapshots,
+                        corruptionChecker,
+                        writes,
+                        leaderTasks,
+                        historyPurger,
+                        health,
+                        divergence);
+        corruptionChecker.begin();
     }
 
     @Override
-    public void refuse(Arrival.Request request) {
+    public void refuse(ReplicaInput.Request request) {
         admission.refuse(request);
     }
 
@@ -143,12 +172,12 @@ public final class Replica implements Resident {
                 state.applied().index(),
                 state.revision(),
                 requestsInFlight(),
-                removal.status(),
+                historyPurger.status(),
                 inFlightStats());
     }
 
-    private Underway inFlightStats() {
-        return new Underway(
+    private InFlightStats inFlightStats() {
+        return new InFlightStats(
                 reads.size(),
                 reads.sessionsWaiting(),
                 reads.sessionWaits(),
@@ -156,7 +185,7 @@ public final class Replica implements Resident {
                 ports.watches().behind(),
                 snapshots.sending(),
                 snapshots.receiving(),
-                digests.scrubBytes());
+                corruptionChecker.scrubBytes());
     }
 
     @Override
@@ -164,14 +193,14 @@ public final class Replica implements Resident {
         var alarm = new Alarm(nowNanos);
         alarm.at(engine.wakeNanos());
         for (Timed part : timed) part.arm(alarm);
-        ports.watches().arm(alarm, bearings.leader().isPresent());
-        if (mayApply()) applying.arm(alarm);
+        ports.watches().arm(alarm, engineView.leader().isPresent());
+        if (mayApply()) applier.arm(alarm);
         return alarm.nanos();
     }
 
     @Override
     public boolean leads() {
-        return engine.bearings().leads();
+        return engine.view().leads();
     }
 
     @Override
@@ -184,9 +213,12 @@ public final class Replica implements Resident {
         return health.own();
     }
 
-    /** Whether the group's states have diverged, as this node or another member has found. On the loop. */
-    public boolean isDivided() {
-        return digests.isDivided() || health.isDivisionReported();
+    /**
+     * Whether the group's states have diverged, as this node or another member has found. On the
+     * loop.
+     */
+    public boolean isDiverged() {
+        return corruptionChecker.isDiverged() || health.isDivergenceReported();
     }
 
     @Override
@@ -200,164 +232,174 @@ public final class Replica implements Resident {
      * entries and responds to their callers.
      */
     @Override
-    public void turn(long now, Queue<Arrival> arrivals) {
+    public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
-        applying.turnBegins();
-        if (isNew) step(new Input.Founded());
+        applier.turnBegins();
+        if (isNew) step(new Input.GroupCreated());
         isNew = false;
-        if (!bearings.leads()) fitness.follows(nowNanos);
-        ports.watches().tick(nowNanos, bearings.leader().isPresent());
-        for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
-            raising.hear(next);
-            take(next);
+        if (!engineView.leads()) leaderHealth.follows(nowNanos);
+        ports.watches().tick(nowNanos, engineView.leader().isPresent());
+        for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
+            versionUpgrader.observe(next);
+            handle(next);
         }
         writes.propose(nowNanos, admission.whyNotPropose()).ifPresent(this::step);
-        reads.ask(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
+        reads.requestReadIndex(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
         step(new Input.TurnEnds());
         connect();
         apply();
-        if (digests.isDivided()) snapshots.stopWithheld();
+        if (corruptionChecker.isDiverged()) snapshots.stopWithheld();
         updateHealth();
-        solitude.turnEnds();
+        singleMemberReads.turnEnds();
         long applied = state.applied().index();
-        boolean readsGoFirst = fitness.isStalled() && solitude.hasAllThatWasShown(applied);
+        boolean readsGoFirst =
+                leaderHealth.isStalled() && singleMemberReads.hasAllVisibleEntries(applied);
         reads.applied(readsGoFirst ? Long.MAX_VALUE : applied);
         // Such a follower cannot catch up, and any other member can respond.
-        if (fitness.isDiskStalled() && !bearings.leads()) {
+        if (leaderHealth.isDiskStalled() && !engineView.leads()) {
             reads.refuseAll(new Failure.DiskStalled());
         }
-        clocking.look(nowNanos);
-        digests.turnEnds(nowNanos);
-        ports.watches().turnEnds(bearings.round());
+        logTime.update(nowNanos);
+        corruptionChecker.turnEnds(nowNanos);
+        ports.watches().turnEnds(engineView.round());
         ports.outbox().flush();
     }
 
     /** Connects this node to the current members. */
     private void connect() {
-        Members now = bearings.members();
+        Members now = engineView.members();
         if (now.equals(connected)) return;
         connected = now;
         ports.outbox().connect(now);
     }
 
-    private void take(Arrival arrival) {
-        switch (arrival) {
-            case Arrival.Write write -> {
-                Optional<Failure> obstacle = admission.whyNotWrite();
-                if (obstacle.isPresent()) write.answer().failed(obstacle.get());
-                else writes.gather(write);
+    private void handle(ReplicaInput input) {
+        switch (input) {
+            case ReplicaInput.Write write -> {
+                Optional<Failure> error = admission.whyNotWrite();
+                if (error.isPresent()) write.callback().failed(error.get());
+                else writes.enqueue(write);
             }
-            case Arrival.Reading read -> {
-                if (lingering.end()) apply();
-                Optional<Failure> obstacle = admission.whyNotRead();
-                if (obstacle.isPresent()) read.answer().failed(obstacle.get());
-                else reads.take(nowNanos, read);
+            case ReplicaInput.ReadRequest read -> {
+                if (applyDelay.end()) apply();
+                Optional<Failure> error = admission.whyNotRead();
+                if (error.isPresent()) read.callback().failed(error.get());
+                else reads.submit(nowNanos, read);
             }
-            case Arrival.Change change -> change(change);
-            case Arrival.Transfer transfer -> transfer(transfer);
-            case Arrival.Tick _ -> tick();
-            case Arrival.FromPeer peer -> {
+            case ReplicaInput.Change change -> change(change);
+            case ReplicaInput.Transfer transfer -> transfer(transfer);
+            case ReplicaInput.Tick _ -> tick();
+            case ReplicaInput.FromPeer peer -> {
                 switch (peer.message()) {
-                    case SnapshotMessage.Needed _ when digests.isDivided() -> {} // It may be wrong.
+                    case SnapshotMessage.Needed _
+                            when corruptionChecker.isDiverged() -> {} // It may be wrong.
                     case SnapshotMessage message ->
                             snapshots.receive(nowNanos, peer.from(), message);
-                    case DigestMessage message -> digests.receive(peer.from(), message);
-                    case ReplicaHealth.Report(ReplicaHealth its) ->
-                            health.receive(nowNanos, peer.from(), its);
+                    case DigestMessage message -> corruptionChecker.receive(peer.from(), message);
+                    case ReplicaHealth.Report(ReplicaHealth reported) ->
+                            health.receive(nowNanos, peer.from(), reported);
                     case PeerMessage message -> step(new Input.Received(peer.from(), message));
                 }
             }
-            case Arrival.FromShelf shelf -> snapshots.take(nowNanos, shelf.answer());
-            case Arrival.Scrubbed of -> digests.read(nowNanos, of.scan(), of.progress());
-            case Arrival.AskDigests ask ->
-                    digests.ask(status -> ask.answer().compared(status, serving.standing()));
-            case Arrival.Met met -> {
+            case ReplicaInput.FromSnapshotStore stored ->
+                    snapshots.handle(nowNanos, stored.callback());
+            case ReplicaInput.Scrubbed of ->
+                    corruptionChecker.read(nowNanos, of.scan(), of.progress());
+            case ReplicaInput.CheckDigests check ->
+                    corruptionChecker.awaitComparison(
+                            status -> check.callback().compared(status, readServer.position()));
+            case ReplicaInput.PeerConnected met -> {
                 health.connected(met);
-                step(new Input.Met(met.node(), met.incarnation()));
+                step(new Input.NodeIdentified(met.node(), met.incarnation()));
             }
-            case Arrival.HistoryRead(PageRead read) -> removal.take(read);
-            case Arrival.OfWatch of -> ports.watches().take(of.signal());
-            case Arrival.PeerClosed closed -> {
+            case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
+            case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
+            case ReplicaInput.PeerClosed closed -> {
                 health.disconnected(closed.peer());
                 step(new Input.ConnectionClosed(closed.peer()));
             }
-            case Arrival.Liveness _ -> {} // Engines have their own timeouts.
-            case Arrival.Persisted persisted -> {
+            case ReplicaInput.Liveness _ -> {} // Engines have their own timeouts.
+            case ReplicaInput.Persisted persisted -> {
                 effects.durable(persisted.ticket());
                 step(new Input.Persisted(persisted.ticket()));
             }
-            case Arrival.Fetched fetched ->
+            case ReplicaInput.Fetched fetched ->
                     step(new Input.Fetched(fetched.ticket(), fetched.entries()));
-            case Arrival.JournalRoom room -> {
-                fitness.room(nowNanos, room.hasRoom());
-                compaction.room(room.hasRoom());
-                if (room.hasRoom()) digests.resumeScrubs();
-                else digests.pauseScrubs();
+            case ReplicaInput.JournalSpace space -> {
+                leaderHealth.spaceChanged(nowNanos, space.hasSpace());
+                trimmer.spaceChanged(space.hasSpace());
+                if (space.hasSpace()) corruptionChecker.resumeScrubs();
+                else corruptionChecker.pauseScrubs();
             }
-            case Arrival.DiskStall stall -> fitness.disk(stall);
-            case Arrival.Drain _ -> fitness.stopping();
-            case Arrival.JournalBacklog old -> compaction.catchUp(old.backlog());
-            case Arrival.Flushed flushed -> compaction.flushed(flushed.durableApplied());
-            case Arrival.RingCall call -> call.refuse(new Failure.NoState());
-            case Arrival.AroundRing _ -> {}
-            case Arrival.Stop _ -> stop();
+            case ReplicaInput.DiskStall stall -> leaderHealth.diskStallChanged(stall);
+            case ReplicaInput.Drain _ -> leaderHealth.stopping();
+            case ReplicaInput.JournalBacklog old -> trimmer.trimBacklog(old.backlog());
+            case ReplicaInput.Flushed flushed -> trimmer.flushed(flushed.durableApplied());
+            case ReplicaInput.RingCall call -> call.refuse(new Failure.NoState());
+            case ReplicaInput.RingUpdate _ -> {}
+            case ReplicaInput.Stop _ -> stop();
         }
     }
 
-    /** Decides on the change within this step, because its meaning depends on the current members. */
-    private void change(Arrival.Change change) {
-        switch (admission.judge(change.change())) {
-            case Admission.Ruling.No(Failure why) -> change.answer().failed(why);
-            case Admission.Ruling.Try(Target target) ->
-                    step(changes.reconfigure(target, change.answer()));
+    /**
+     * Decides on the change within this step, because its meaning depends on the current members.
+     */
+    private void change(ReplicaInput.Change change) {
+        switch (admission.admit(change.change())) {
+            case AdmissionControl.Decision.Refused(Failure why) -> change.callback().failed(why);
+            case AdmissionControl.Decision.Admitted(TargetMembership target) ->
+                    step(changes.reconfigure(target, change.callback()));
         }
     }
 
-    private void transfer(Arrival.Transfer transfer) {
+    private void transfer(ReplicaInput.Transfer transfer) {
         updateHealth();
-        Optional<NodeId> unfit =
+        Optional<NodeId> unhealthy =
                 transfer.to()
-                        .filter(to -> !mayLead(to) && !bearings.leader().equals(transfer.to()));
-        if (bearings.leads() && unfit.isPresent()) {
-            transfer.answer().failed(new Failure.UnfitLeader(unfit.get(), health.of(unfit.get())));
-        } else if (division.isChoice(transfer)) {
-            division.choose(transfer);
+                        .filter(to -> !mayLead(to) && !engineView.leader().equals(transfer.to()));
+        if (engineView.leads() && unhealthy.isPresent()) {
+            transfer.callback()
+                    .failed(
+                            new Failure.UnhealthyTransferee(
+                                    unhealthy.get(), health.of(unhealthy.get())));
+        } else if (divergence.isChoice(transfer)) {
+            divergence.choose(transfer);
         } else {
             step(changes.transfer(transfer));
         }
     }
 
     private void updateHealth() {
-        health.update(nowNanos, fitness.trouble(nowNanos).orElseGet(this::healthOfState))
+        health.update(nowNanos, leaderHealth.problem(nowNanos).orElseGet(this::healthOfState))
                 .ifPresent(this::step);
     }
 
     private ReplicaHealth healthOfState() {
-        long unapplied = bearings.commitIndex() - state.applied().index();
+        long unapplied = engineView.commitIndex() - state.applied().index();
         if (snapshots.isReceiving() || unapplied > BEHIND_ENTRIES) return ReplicaHealth.BEHIND;
-        return digests.isDivided() ? ReplicaHealth.DIVIDED : ReplicaHealth.FIT;
+        return corruptionChecker.isDiverged() ? ReplicaHealth.DIVIDED : ReplicaHealth.FIT;
     }
 
     private void tick() {
         updateHealth();
         step(new Input.Tick());
-        if (bearings.leads()) handOverIfUnfit();
+        if (engineView.leads()) transferIfUnhealthy();
         for (Timed part : timed) part.tick(nowNanos);
     }
 
     /** Transfers the leadership if this node cannot do its work. Nobody waits for the result. */
-    private void handOverIfUnfit() {
-        fitness.leads(nowNanos, bearings.commitIndex(), bearings.lastIndex());
-        if (!health.hasFitPeer()) return;
-        switch (fitness.next(nowNanos, bearings.round())) {
+    private void transferIfUnhealthy() {
+        leaderHealth.leads(nowNanos, engineView.commitIndex(), engineView.lastIndex());
+        if (!health.hasHealthyPeer()) return;
+        switch (leaderHealth.next(nowNanos, engineView.round())) {
             case LEAD_ON -> {}
-            case HAND_OVER -> step(changes.handOver());
+            case HAND_OVER -> step(changes.internalTransfer());
             case RESIGN -> step(new Input.Resign());
         }
     }
 
     private void step(Input input) {
-        for (Effect effect : engine.step(nowNanos, input)) effects.carryOut(nowNanos, effect);
+        for (Effect effect : engine.step(nowNanos, input)) effects.execute(nowNanos, effect);
     }
 
     /**
@@ -365,37 +407,39 @@ public final class Replica implements Resident {
      * between.
      */
     private void apply() {
-        while (mayApply() && applying.isDue(nowNanos)) {
-            Optional<Integer> count = applying.applyBatch(nowNanos, this::applied);
+        while (mayApply() && applier.isDue(nowNanos)) {
+            Optional<Integer> count = applier.applyBatch(nowNanos, this::applied);
             if (count.isEmpty()) {
-                fitness.stalled(nowNanos);
+                leaderHealth.stalled(nowNanos);
                 ports.observer().storeStalled();
                 return;
             }
-            fitness.applied();
+            leaderHealth.applied();
             ports.watches().applied();
             ports.observer().applied(count.get(), state.applied().index());
             step(new Input.Applied(state.applied().index()));
         }
-        if (digests.isGivenUp() && applying.giveUp()) step(new Input.StateGivenUp());
+        if (corruptionChecker.awaitsReplacement() && applier.abandon())
+            step(new Input.StateDiscarded());
     }
 
     private boolean isStateNeeded() {
-        return bearings.leads() || requestsInFlight() > 0 || ports.watches().size() > 0;
+        return engineView.leads() || requestsInFlight() > 0 || ports.watches().size() > 0;
     }
 
     private boolean mayApply() {
-        return !applying.isIdle() && !isInstalling && !digests.isGivenUp();
+        return !applier.isIdle() && !isInstalling && !corruptionChecker.awaitsReplacement();
     }
 
     private void applied(Entry entry, Outcome outcome) {
-        compaction.applied(entry);
-        writes.applied(entry, outcome, serving.standing());
-        if (entry.kind() == Entry.Kind.COMMAND) digests.applied(entry.index(), entry.payload());
+        trimmer.applied(entry);
+        writes.applied(entry, outcome, readServer.position());
+        if (entry.kind() == Entry.Kind.COMMAND)
+            corruptionChecker.applied(entry.index(), entry.payload());
     }
 
     /** What the replica does for a snapshot. */
-    private final class Snapshotted implements Snapshotting.Owner {
+    private final class SnapshotActions implements SnapshotCoordinator.Owner {
 
         @Override
         public void snapshotEnded(NodeId to, Optional<LogId> base) {
@@ -414,14 +458,14 @@ public final class Replica implements Resident {
         @Override
         public void snapshotInstalled(Manifest manifest, Store store) {
             isInstalling = false;
-            fitness.applied();
-            state.moveTo(store);
-            digests.installed();
-            reveal();
+            leaderHealth.applied();
+            state.switchStore(store);
+            corruptionChecker.installed();
+            resumeServing();
             ports.watches().installed();
-            removal.installed();
-            applying.skipTo(manifest.applied().index());
-            compaction.installed(manifest.applied());
+            historyPurger.installed();
+            applier.skipTo(manifest.applied().index());
+            trimmer.installed(manifest.applied());
             abandon(new Failure.OutcomeUnknown("a snapshot has replaced this member's data"));
             Members members = state.members().orElse(Members.NONE);
             step(new Input.SnapshotInstalled(state.applied(), members));
@@ -430,44 +474,46 @@ public final class Replica implements Resident {
         /** A snapshot that ends after the current state may replace it, even a quarantined one. */
         @Override
         public long commitIndex() {
-            return digests.isGivenUp() ? state.applied().index() : bearings.commitIndex();
+            return corruptionChecker.awaitsReplacement()
+                    ? state.applied().index()
+                    : engineView.commitIndex();
         }
 
         @Override
         public boolean mayComeFrom(NodeId member) {
-            return digests.mayComeFrom(member);
+            return corruptionChecker.mayComeFrom(member);
         }
 
         @Override
-        public OptionalLong givenUpTo() {
-            return digests.isSound()
+        public OptionalLong sendableIndex() {
+            return corruptionChecker.isHealthy()
                     ? OptionalLong.of(state.applied().index())
                     : OptionalLong.empty();
         }
 
         @Override
         public boolean isWithheldFrom(NodeId member) {
-            return division.withholdsStateFrom(member);
+            return divergence.withholdsStateFrom(member);
         }
 
         @Override
         public long releasedIndex() {
-            return compaction.releasedIndex();
+            return trimmer.releasedIndex();
         }
     }
 
     /** Quarantines the state: it is not served until it is replaced or found healthy. */
-    private void conceal() {
-        fitness.unsound();
-        reads.refuseAll(new Failure.StateUnsound());
-        ports.watches().condemned();
+    private void stopServing() {
+        leaderHealth.markCorrupt();
+        reads.refuseAll(new Failure.StateCorrupt());
+        ports.watches().quarantined();
         snapshots.stopSending();
         abandon(new Failure.OutcomeUnknown("this member's data is wrong"));
     }
 
-    private void reveal() {
-        fitness.sound();
-        ports.watches().acquitted();
+    private void resumeServing() {
+        leaderHealth.clearCorrupt();
+        ports.watches().cleared();
     }
 
     private void abandon(Failure failure) {
@@ -477,7 +523,7 @@ public final class Replica implements Resident {
 
     private void stop() {
         admission.stop();
-        digests.stop();
+        corruptionChecker.stop();
         ports.watches().stop();
         reads.refuseAll(new Failure.ShuttingDown());
         abandon(new Failure.OutcomeUnknown("this member is stopping"));

@@ -1,17 +1,21 @@
 package io.quorate.replica;
 
-import io.quorate.replica.digest.Scrubbing;
+import io.quorate.replica.api.Flusher;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.digest.ScrubReads;
 import io.quorate.replica.history.HistoryReads;
-import io.quorate.replica.snapshot.Snapshots;
+import io.quorate.replica.snapshot.SnapshotPort;
 import io.quorate.replica.watch.WatchHub;
 
 /** The ports through which a replica uses the outside world. */
 public record ReplicaPorts(
-        Durability durability,
+        JournalPort journal,
         Outbox outbox,
         Flusher flusher,
-        Snapshots snapshots,
-        Scrubbing scrubbing,
+        SnapshotPort snapshots,
+        ScrubReads scrubReads,
         HistoryReads history,
-        Observer observer,
+        ReplicaObserver observer,
         WatchHub watches) {}

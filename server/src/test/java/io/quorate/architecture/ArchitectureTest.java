@@ -1,12 +1,14 @@
 package io.quorate.architecture;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 
-import io.quorate.boot.Kvd;
+import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.core.NodeId;
 
 import org.junit.jupiter.api.DynamicTest;
@@ -21,62 +23,69 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks the architecture rules on the server's classes, and that each rule finds its offenders. */
+/**
+ * Checks the architecture rules on the server's classes, and that each rule finds its offenders.
+ */
 class ArchitectureTest {
 
-    private static final Path MAIN = compiled(Kvd.class);
+    private static final Path MAIN = compiled(KvdCommandLine.class);
     private static final Path TEST = compiled(ArchitectureTest.class);
-    private static final JavaClasses HOUSE = new ClassFileImporter().importPaths(MAIN);
+    private static final JavaClasses PRODUCTION = new ClassFileImporter().importPaths(MAIN);
 
     /** The production classes together with all offenders. */
-    private static final JavaClasses HOUSE_OF_OFFENDERS = withOffenders();
+    private static final JavaClasses WITH_OFFENDERS = withOffenders();
 
-    static Stream<Law> laws() {
-        return Laws.all();
+    static Stream<ArchitectureRule> rules() {
+        return ArchitectureRules.all();
     }
 
     @ParameterizedTest
-    @MethodSource("laws")
-    void theHouseKeeps(Law law) {
-        law.rule().check(HOUSE);
+    @MethodSource("rules")
+    void productionCodeFollows(ArchitectureRule rule) {
+        rule.rule().check(PRODUCTION);
     }
 
     @Test
-    void theHouseIsSeen() {
-        assertTrue(HOUSE.contain(Kvd.class));
-        assertTrue(HOUSE.contain(NodeId.class));
-        assertTrue(HOUSE.stream().noneMatch(type -> type.getName().contains("offender")));
+    void packagesFormNoCycle() {
+        slices().matching("io.quorate.(**)").should().beFreeOfCycles().check(PRODUCTION);
+    }
+
+    @Test
+    void productionCodeIsImported() {
+        assertTrue(PRODUCTION.contain(KvdCommandLine.class));
+        assertTrue(PRODUCTION.contain(NodeId.class));
+        assertTrue(PRODUCTION.stream().noneMatch(type -> type.getName().contains("offender")));
     }
 
     @TestFactory
     Stream<DynamicTest> everyOffenderIsFound() {
-        return laws().flatMap(
-                        law -> {
-                            String found = details(law);
-                            return law.offenders().stream().map(who -> isFound(law, who, found));
+        return rules().flatMap(
+                        rule -> {
+                            String found = details(rule);
+                            return rule.offenders().stream().map(who -> isFound(rule, who, found));
                         });
     }
 
-    private static String details(Law law) {
-        var report = law.rule().evaluate(HOUSE_OF_OFFENDERS).getFailureReport();
+    private static String details(ArchitectureRule rule) {
+        var report = rule.rule().evaluate(WITH_OFFENDERS).getFailureReport();
         return String.join("\n", report.getDetails());
     }
 
-    private static DynamicTest isFound(Law law, Class<?> offender, String found) {
+    private static DynamicTest isFound(ArchitectureRule rule, Class<?> offender, String found) {
         return DynamicTest.dynamicTest(
-                law + ": " + offender.getSimpleName(),
+                rule + ": " + offender.getSimpleName(),
                 () -> assertTrue(found.contains("<" + offender.getName()), found));
     }
 
     @ParameterizedTest
-    @MethodSource("laws")
-    void everyLawHasAnOffender(Law law) {
-        assertFalse(law.offenders().isEmpty());
+    @MethodSource("rules")
+    void everyRuleHasAnOffender(ArchitectureRule rule) {
+        assertFalse(rule.offenders().isEmpty());
     }
 
     private static JavaClasses withOffenders() {
         List<Path> paths = new ArrayList<>(List.of(MAIN));
-        laws().flatMap(law -> law.offenders().stream())
+        rules().flatMap(rule -> rule.offenders().stream())
                 .map(who -> TEST.resolve(who.getName().replace('.', '/') + ".class"))
                 .forEach(paths::add);
         return new ClassFileImporter().importPaths(paths);

@@ -17,7 +17,11 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.ClusterGrpc;
@@ -73,9 +77,9 @@ final class GroupCallsTest {
     private ManagedChannel channel;
 
     @BeforeEach
-    void startWithASecondGroup() throws CannotStart {
-        var wish = Kvd.read(NodeFlags.of(directory), Map.of());
-        config = assertInstanceOf(Kvd.Wish.Run.class, wish).config();
+    void startWithASecondGroup() throws StartupException {
+        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
+        config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
         start();
         var cluster = ClusterGrpc.newBlockingStub(channel);
         while (cluster.status(StatusRequest.getDefaultInstance()).getClusterVersion()
@@ -83,7 +87,7 @@ final class GroupCallsTest {
         assertEquals(2, create("orders", "").getGroup());
     }
 
-    private void start() throws CannotStart {
+    private void start() throws StartupException {
         node = Optional.of(Node.start(config, fatal::add));
         channel =
                 NettyChannelBuilder.forTarget(config.addresses().clientListen().toString())
@@ -165,13 +169,13 @@ final class GroupCallsTest {
     @Test
     void aGroupThatCannotOpenKeepsNoLaterOneFromOpening() throws Exception {
         put(2, to("orders"));
-        Path obstacle = Files.createFile(Roster.states(directory, new GroupId(3)));
+        Path error = Files.createFile(RosterFile.statePath(directory, new GroupId(3)));
         var more = CreateKeyspaceInNewGroupRequest.newBuilder().setKeyspace(named("more")).build();
         var _ = KeyspacesGrpc.newFutureStub(channel).createInNewGroup(more);
         awaitKeyspaces(3);
         assertEquals(4, create("last", "").getGroup());
         assertEquals(4, put(4, to("last")).getGroup());
-        Files.delete(obstacle);
+        Files.delete(error);
         assertEquals(3, put(3, to("more")).getGroup());
     }
 
@@ -205,7 +209,7 @@ final class GroupCallsTest {
         put(2, to("orders"));
         KeyspacesGrpc.newBlockingStub(in("2"))
                 .delete(DeleteKeyspaceRequest.newBuilder().setName("orders").build());
-        while (Files.exists(Roster.states(directory, new GroupId(2)))) {
+        while (Files.exists(RosterFile.statePath(directory, new GroupId(2)))) {
             assertRefused(ErrorReason.KEYSPACE_NOT_FOUND, () -> get(2, "orders"));
         }
         assertEquals(3, create("orders", "raft").getGroup());
@@ -217,8 +221,11 @@ final class GroupCallsTest {
         assertRefused(ErrorReason.KEYSPACE_NOT_FOUND, () -> get(2, "orders"));
 
         stop();
-        Files.delete(directory.resolve(Roster.FILE));
-        assertTrue(assertThrows(CannotStart.class, this::start).getMessage().contains("'roster'"));
+        Files.delete(directory.resolve(RosterFile.FILE));
+        assertTrue(
+                assertThrows(StartupException.class, this::start)
+                        .getMessage()
+                        .contains("'roster'"));
     }
 
     private Channel in(String group) {
@@ -279,7 +286,7 @@ final class GroupCallsTest {
     }
 
     private static ErrorDetail refusal(Executable call) {
-        return Failures.detail(Failures.rpc(assertThrows(StatusRuntimeException.class, call)));
+        return GrpcErrors.detail(GrpcErrors.rpc(assertThrows(StatusRuntimeException.class, call)));
     }
 
     private static void assertRefused(ErrorReason reason, Executable call) {

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
@@ -27,7 +30,7 @@ final class GroupVersionTest {
 
     @Test
     void noGroupIsMadeWhileAMemberMayRunTheFirstRelease(@TempDir Path directory)
-            throws CannotStart {
+            throws StartupException {
         List<Throwable> fatal = new CopyOnWriteArrayList<>();
         List<KvdConfig> three =
                 NodeFlags.ofThree(directory).stream().map(GroupVersionTest::config).toList();
@@ -46,6 +49,8 @@ final class GroupVersionTest {
     }
 
     private static KvdConfig config(List<String> flags) {
-        return assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+        return assertInstanceOf(
+                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
+                .config();
     }
 }

@@ -17,7 +17,10 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.boot.config.HostPort;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KvGrpc;
@@ -49,8 +52,8 @@ final class GrpcServersTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        var wish = Kvd.read(NodeFlags.of(directory), Map.of());
-        KvdConfig config = assertInstanceOf(Kvd.Wish.Run.class, wish).config();
+        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
+        KvdConfig config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
         node = Node.start(config, fatal::add);
         asClient = channelTo(config.addresses().clientListen());
         asPeer = channelTo(config.addresses().peerListen());
@@ -88,7 +91,7 @@ final class GrpcServersTest {
         isStopped = true;
         for (var pipeline : pipelines) {
             var end = assertThrows(StatusException.class, pipeline::read);
-            ErrorDetail detail = Failures.detail(StatusProto.fromThrowable(end));
+            ErrorDetail detail = GrpcErrors.detail(StatusProto.fromThrowable(end));
             assertEquals(ErrorReason.SHUTTING_DOWN, detail.getReason());
             assertEquals(OperationOutcome.NOT_DONE, detail.getOutcome());
         }

@@ -9,7 +9,7 @@ class HistoryAlarmTest {
 
     @ParameterizedTest
     @CsvSource({"2400, 7600, false", "2500, 7500, true", "100, 0, true", "1, 0, false"})
-    void itIsRaisedWhenHistoryHasTakenAQuarterOfWhatItCould(
+    void itIsRaisedWhenHistoryUsesAQuarterOfTheAvailableSpace(
             long historyMib, long freeMib, boolean isRaised) {
         var alarm = new HistoryAlarm();
         alarm.check(historyMib << 20, freeMib << 20);

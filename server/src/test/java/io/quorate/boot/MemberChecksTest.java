@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
+import io.quorate.cli.output.Streams;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,9 +43,13 @@ final class MemberChecksTest {
     private String entrance = "n1";
 
     @BeforeEach
-    void start(@TempDir Path directory) throws CannotStart {
+    void start(@TempDir Path directory) throws StartupException {
         for (List<String> flags : NodeFlags.ofThree(directory)) {
-            var config = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+            var config =
+                    assertInstanceOf(
+                                    KvdCommandLine.Action.Run.class,
+                                    KvdCommandLine.read(flags, Map.of()))
+                            .config();
             configs.put(config.id().name(), config);
             nodes.put(config.id().name(), Node.start(config, fatal::add));
         }
@@ -56,7 +63,7 @@ final class MemberChecksTest {
     }
 
     @Test
-    void stopsAndRemovalsAreJudgedAgainstEveryKeyspace() throws CannotStart {
+    void stopsAndRemovalsAreCheckedAgainstEveryKeyspace() throws StartupException {
         expect("keyspace create strict --replication quorum --w 3", 0, "W=3");
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
         expect("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Command lines of nodes that run in tests. */
-final class NodeFlags {
+public final class NodeFlags {
 
     private NodeFlags() {}
 
@@ -25,7 +25,7 @@ final class NodeFlags {
     }
 
     /** The nodes n1 to n3, each in a directory of its name. */
-    static List<List<String>> ofThree(Path parent) {
+    public static List<List<String>> ofThree(Path parent) {
         String cluster = "n1=%s,n2=%s,n3=%s".formatted(freeAddress(), freeAddress(), freeAddress());
         return Stream.of("n1", "n2", "n3")
                 .map(id -> member(id, cluster, parent.resolve(id)))

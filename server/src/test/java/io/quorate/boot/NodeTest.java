@@ -16,7 +16,11 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.quorate.adapter.file.Forces;
+import io.quorate.adapter.file.FsyncRecorder;
+import io.quorate.boot.config.HostPort;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.GrantLeaseRequest;
@@ -66,7 +70,7 @@ import java.util.regex.Pattern;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class NodeTest {
 
-    private static final long PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 20;
     private static final int VALUE_BYTES = 700_000;
 
     /** The resources that connected clients use. */
@@ -89,9 +93,13 @@ final class NodeTest {
     private boolean isStopped;
     private ManagedChannel channel;
 
-    private void start(String... others) throws CannotStart {
+    private void start(String... others) throws StartupException {
         List<String> flags = NodeFlags.of(directory, others);
-        config = assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+        config =
+                assertInstanceOf(
+                                KvdCommandLine.Action.Run.class,
+                                KvdCommandLine.read(flags, Map.of()))
+                        .config();
         node = Node.start(config, fatal::add);
         String address = config.addresses().clientListen().toString();
         channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
@@ -155,11 +163,11 @@ final class NodeTest {
     }
 
     @Test
-    void aNodeThatIsAloneServesAndForcesWhatItAcknowledges() throws Exception {
+    void aSingleNodeServesAndSyncsWhatItAcknowledges() throws Exception {
         start();
         awaitReady();
         assertEquals(ServingStatus.SERVING, health());
-        List<Path> forced = Forces.during(() -> put("k", 1));
+        List<Path> forced = FsyncRecorder.during(() -> put("k", 1));
         Path journal = directory.toAbsolutePath().resolve("journal");
         assertTrue(forced.stream().anyMatch(file -> file.startsWith(journal)), forced::toString);
     }
@@ -185,11 +193,11 @@ final class NodeTest {
                 .filter(thread -> thread.getName().equals("journal"))
                 .forEach(Thread::interrupt);
         KvGrpc.newStub(channel).put(PutRequest.getDefaultInstance(), new Reader<>());
-        assertInstanceOf(IOException.class, fatal.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        assertInstanceOf(IOException.class, fatal.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
     @Test
-    void whoLeavesLeavesNothingBehind() throws Exception {
+    void aClientThatDisconnectsLeaksNothing() throws Exception {
         start();
         awaitReady();
         for (String key : List.of("a", "b", "c")) put(key, VALUE_BYTES);
@@ -197,7 +205,7 @@ final class NodeTest {
         for (Reader<?, ?> reader : readers.subList(0, 2)) reader.first.take();
         while (gauge("watches") < 2 || gauge("calls") < readers.size()) Thread.onSpinWait();
         channel.shutdownNow();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         for (String gauge : GAUGES) {
             while (gauge(gauge) != 0) assertTrue(System.nanoTime() < deadline, gauge);
         }
@@ -211,9 +219,9 @@ final class NodeTest {
         for (String key : List.of("a", "b", "c")) put(key, VALUE_BYTES);
         openOneOfEach().getFirst().first.take();
         while (gauge("watches") < 2) Thread.onSpinWait();
-        Duration patience = Duration.ofSeconds(PATIENCE_SECONDS);
+        Duration timeout = Duration.ofSeconds(TIMEOUT_SECONDS);
         isStopped = true;
-        Thread stopping = Thread.ofPlatform().start(() -> node.close(patience, patience));
+        Thread stopping = Thread.ofPlatform().start(() -> node.close(timeout, timeout));
         try {
             while (statusOf("/readyz") == HttpURLConnection.HTTP_OK) Thread.onSpinWait();
             assertEquals(HttpURLConnection.HTTP_OK, statusOf("/livez"));
@@ -273,8 +281,8 @@ final class NodeTest {
         }
 
         @Override
-        public void onNext(A answer) {
-            first.add(Optional.of(answer));
+        public void onNext(A response) {
+            first.add(Optional.of(response));
         }
 
         @Override

@@ -9,16 +9,22 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.recovery.ClusterIdResolver;
+import io.quorate.boot.recovery.SoleSurvivor;
+import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.OpenSlots;
-import io.quorate.core.engine.Promise;
-import io.quorate.replica.journal.Append;
+import io.quorate.replica.journal.GroupAppend;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
@@ -52,7 +58,9 @@ final class OtherEngineTest {
         var flags = new ArrayList<>(List.of(more));
         flags.addAll(List.of("--id", "n1", "--engine", engine, "--journal-segment-size", "8MiB"));
         flags.addAll(List.of("--data-dir", directory.toString()));
-        return assertInstanceOf(Kvd.Wish.Run.class, Kvd.read(flags, Map.of())).config();
+        return assertInstanceOf(
+                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
+                .config();
     }
 
     private KvdConfig member(String engine) {
@@ -61,11 +69,12 @@ final class OtherEngineTest {
 
     /** Leaves a directory that holds these slots. */
     private void accept(String engine, long... slots) throws Exception {
-        var records = new ArrayList<Durable>();
-        records.add(new Durable.Promised(new Promise(4, Optional.of(new NodeId("n2")))));
-        for (long slot : slots) records.add(new Durable.Written(List.of(Entry.noOp(4, slot))));
-        Storage storage = Storage.open(member(engine), StoreListener.NOBODY);
-        storage.journal().write(List.of(new Append(GroupId.FIRST, records)));
+        var records = new ArrayList<JournalRecord>();
+        records.add(new JournalRecord.Promised(new HardState(4, Optional.of(new NodeId("n2")))));
+        for (long slot : slots)
+            records.add(new JournalRecord.Written(List.of(Entry.noOp(4, slot))));
+        NodeStorage storage = NodeStorage.open(member(engine), StoreListener.NONE);
+        storage.journal().write(List.of(new GroupAppend(GroupId.FIRST, records)));
         storage.journal().close();
         storage.close();
     }
@@ -87,9 +96,10 @@ final class OtherEngineTest {
         Map<Path, Bytes> before = files();
         var refused =
                 assertThrows(
-                        CannotStart.class, () -> Storage.open(member(given), StoreListener.NOBODY));
+                        StartupException.class,
+                        () -> NodeStorage.open(member(given), StoreListener.NONE));
         assertTrue(refused.getMessage().contains("made with --engine " + made), refused::toString);
-        assertThrows(CannotStart.class, () -> SoleSurvivor.make(member(given)));
+        assertThrows(StartupException.class, () -> SoleSurvivor.recover(member(given)));
         assertEquals(before, files());
     }
 
@@ -102,10 +112,12 @@ final class OtherEngineTest {
             String address = "127.0.0.1:" + cluster.getPort();
             var refused =
                     assertThrows(
-                            CannotStart.class,
-                            () -> ItsCluster.of(config("raft", "--join", address)));
+                            StartupException.class,
+                            () -> ClusterIdResolver.resolve(config("raft", "--join", address)));
             assertTrue(refused.getMessage().endsWith("with --engine paxos"), refused::toString);
-            assertEquals(7, ItsCluster.of(config("paxos", "--join", address)).cluster().id());
+            assertEquals(
+                    7,
+                    ClusterIdResolver.resolve(config("paxos", "--join", address)).cluster().id());
         } finally {
             cluster.shutdownNow();
         }
@@ -126,12 +138,12 @@ final class OtherEngineTest {
     void aSoleSurvivorUnderPaxosHasLearnedItsSlotsUpToTheFirstGap() throws Exception {
         accept("paxos", 1, 2, 4, 5);
         KvdConfig config = member("paxos");
-        String said = SoleSurvivor.make(config);
+        String said = SoleSurvivor.recover(config);
         assertTrue(said.contains("up to entry 2 "), said);
 
-        Storage storage = Storage.open(config, StoreListener.NOBODY);
+        NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
         Engine engine =
-                PaxosParts.engine(
+                PaxosFactory.engine(
                         config.id(), config.consensus(), storage.recovered(), LogMemory.defaults());
         storage.journal().close();
         storage.close();

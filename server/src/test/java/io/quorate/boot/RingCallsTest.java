@@ -19,9 +19,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
-import io.quorate.cli.Streams;
+import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.ConflictException;
 import io.quorate.client.Consistency;
@@ -95,9 +98,9 @@ final class RingCallsTest {
     private final KvClient carts = create("carts", QuorumSettings.DEFAULT);
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws CannotStart {
-        var wish = Kvd.read(NodeFlags.of(directory), Map.of());
-        KvdConfig config = assertInstanceOf(Kvd.Wish.Run.class, wish).config();
+    static void start(@TempDir Path directory) throws StartupException {
+        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
+        KvdConfig config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
         node = Node.start(config, FATAL::add);
         address = config.addresses().clientListen().toString();
         client =
@@ -137,7 +140,7 @@ final class RingCallsTest {
     }
 
     @Test
-    void aContextReplacesExactlyWhatItsAnswerKnew() {
+    void aContextReplacesExactlyWhatItsResponseKnew() {
         KeyContext first = carts.put(KEY, A).header().context();
         carts.put(KEY, B);
         var both = assertThrows(ConflictException.class, () -> carts.get(KEY)).siblings();
@@ -380,7 +383,7 @@ final class RingCallsTest {
     }
 
     @Test
-    void whatNeedsOneOrderIsRefused() {
+    void operationsThatNeedATotalOrderAreRefused() {
         Duration hour = Duration.ofHours(1);
         var limited =
                 new KeyspaceLimits(OptionalLong.of(1), OptionalLong.empty(), OptionalLong.empty());
@@ -433,7 +436,8 @@ final class RingCallsTest {
             for (Executable call : calls) {
                 var why = assertThrows(StatusRuntimeException.class, call);
                 assertEquals(
-                        ErrorReason.UNSUPPORTED, Failures.detail(Failures.rpc(why)).getReason());
+                        ErrorReason.UNSUPPORTED,
+                        GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
             }
         } finally {
             channel.shutdownNow();

@@ -2,11 +2,11 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.adapter.file.FileStates;
+import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
-import io.quorate.replica.snapshot.StateShelf;
-import io.quorate.replica.snapshot.StatesContract;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StatesContract;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +23,7 @@ class RocksStatesTest extends StatesContract {
     @Override
     protected States states(String name) throws IOException {
         Path path = directory.resolve(name);
-        return new States(FileStates.open(path), new RocksStores(path, RocksLimits.DEFAULT));
+        return new States(FileStateDisk.open(path), new RocksStores(path, RocksLimits.DEFAULT));
     }
 
     /** RocksDB makes a manifest first, and then the file that names it. */
@@ -33,7 +33,7 @@ class RocksStatesTest extends StatesContract {
         Files.createDirectories(first);
         Files.write(first.resolve("MANIFEST-000001"), new byte[10]);
         States states = states("new");
-        try (StateShelf shelf = StateShelf.open(states.disk(), states.stores())) {
+        try (StateDirectories shelf = StateDirectories.open(states.disk(), states.stores())) {
             assertEquals(0, shelf.durableApplied().index());
         }
     }

@@ -40,7 +40,7 @@ class ManualTest {
     void everythingThatThePagesNameExists() throws IOException {
         Set<String> tests = tests();
         List<String> wrong = new ArrayList<>();
-        for (Path file : pages()) wrong.addAll(problems(Page.read(file), tests));
+        for (Path file : pages()) wrong.addAll(problems(MarkdownPage.read(file), tests));
         assertTrue(wrong.isEmpty(), () -> "\n" + String.join("\n", wrong) + "\n");
     }
 
@@ -48,7 +48,7 @@ class ManualTest {
     @ParameterizedTest
     @ValueSource(strings = {"operating.md", "digest.md"})
     void theCommandsOfAPageAreRead(String page) throws IOException {
-        int found = Page.read(TREE.resolve("docs").resolve(page)).commands().size();
+        int found = MarkdownPage.read(TREE.resolve("docs").resolve(page)).commands().size();
         assertTrue(found > 2, () -> "only " + found);
     }
 
@@ -84,14 +84,14 @@ class ManualTest {
                         "page.md:6: kvd --nowhere 1: unknown flag '--nowhere'",
                         "page.md:7: kvctl putt: Unmatched argument at index 0: 'putt'",
                         "page.md:12: kvctl get: Missing required parameter: 'KEY'"),
-                problems(Page.read(file), Set.of("ManualTest")));
+                problems(MarkdownPage.read(file), Set.of("ManualTest")));
     }
 
     /** The page for contributors shows a whole command of kvctl, to be copied. */
     @Test
     void theExampleOfACommandCompiles(@TempDir Path directory) throws IOException {
         String page = Files.readString(TREE.resolve("CONTRIBUTING.md"));
-        int begin = page.indexOf("package io.quorate.cli;");
+        int begin = page.indexOf("package io.quorate.cli.kv;");
         String example = page.substring(begin, page.indexOf("```", begin));
         String name = "ExistsCommand";
         assertTrue(example.contains("class " + name), example);
@@ -127,7 +127,8 @@ class ManualTest {
                         "client-cli/testkit",
                         "client-cli",
                         "server",
-                        "deploy")) {
+                        "client-cli/checkers",
+                        "deploy/it")) {
             try (Stream<Path> files = Files.walk(TREE.resolve(module).resolve("src/test/java"))) {
                 files.map(file -> file.getFileName().toString())
                         .filter(name -> name.endsWith("Test.java") || name.endsWith("IT.java"))
@@ -138,7 +139,7 @@ class ManualTest {
     }
 
     /** Each with its file and line. */
-    private static List<String> problems(Page page, Set<String> tests) throws IOException {
+    private static List<String> problems(MarkdownPage page, Set<String> tests) throws IOException {
         List<Problem> found = new ArrayList<>();
         for (int i = 0; i < page.lines().size(); i++) {
             String line = page.lines().get(i);
@@ -152,8 +153,8 @@ class ManualTest {
                 found.add(new Problem(i + 1, "no test has this name: " + test.group()));
             }
         }
-        for (Script.Command command : page.commands()) {
-            for (String problem : CommandLines.problems(command.words())) {
+        for (ScriptParser.Command command : page.commands()) {
+            for (String problem : CommandLineChecker.problems(command.words())) {
                 found.add(new Problem(command.line(), problem));
             }
         }
@@ -164,12 +165,13 @@ class ManualTest {
     }
 
     /** Why a link leads nowhere; nothing if it leads somewhere, or out of the tree. */
-    private static List<String> deadEnd(Page page, String link) throws IOException {
+    private static List<String> deadEnd(MarkdownPage page, String link) throws IOException {
         if (ELSEWHERE.matcher(link).matches()) return List.of();
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty() ? page.file() : page.file().resolveSibling(parts[0]);
         if (!Files.exists(target)) return List.of("no file has this name: " + link);
-        if (parts.length == 1 || Page.read(target).anchors().contains(parts[1])) return List.of();
+        if (parts.length == 1 || MarkdownPage.read(target).anchors().contains(parts[1]))
+            return List.of();
         return List.of("no heading has this anchor: " + link);
     }
 

@@ -26,7 +26,8 @@ class MutantSampleTest {
     /** A bug that took more seeds then is left to the campaign. */
     private static final long SEEDS_MAX_THEN = 5;
 
-    private static final Trial.Effort EFFORT = new Trial.Effort(0, 200, Duration.ofMinutes(5));
+    private static final MutantRun.Budget EFFORT =
+            new MutantRun.Budget(0, 200, Duration.ofMinutes(5));
 
     @TempDir Path directory;
 
@@ -35,26 +36,26 @@ class MutantSampleTest {
         List<Mutant> quick = quicklyFound();
         Collections.shuffle(quick, new Random(Long.getLong("quorate.seed", 1)));
         for (Mutant mutant : quick.subList(0, Math.min(SAMPLE, quick.size()))) {
-            Verdict verdict = new Trial(mutant, directory, EFFORT).run();
+            MutantResult verdict = new MutantRun(mutant, directory, EFFORT).run();
             System.out.println("planted " + mutant.name() + ": " + verdict);
             assertTrue(verdict.isFound(), mutant.name() + " is not found any more");
         }
     }
 
     private static List<Mutant> quicklyFound() throws IOException {
-        var results = new Results(Results.RECORDED);
+        var results = new ResultsFile(ResultsFile.RECORDED);
         List<Mutant> quick = new ArrayList<>();
         for (Mutant mutant : Mutant.all()) {
-            if (results.verdict(mutant).filter(MutantSampleTest::isQuick).isPresent()) {
+            if (results.result(mutant).filter(MutantSampleTest::isQuick).isPresent()) {
                 quick.add(mutant);
             }
         }
         return quick;
     }
 
-    private static boolean isQuick(Verdict verdict) {
+    private static boolean isQuick(MutantResult verdict) {
         return verdict.test().isPresent()
-                || verdict.seeds() instanceof Verdict.Seeds.Needed(long seeds)
+                || verdict.seeds() instanceof MutantResult.Seeds.Needed(long seeds)
                         && seeds <= SEEDS_MAX_THEN;
     }
 }

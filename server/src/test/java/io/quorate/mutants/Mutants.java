@@ -36,35 +36,38 @@ public final class Mutants {
     static boolean areAllFound() throws IOException, InterruptedException {
         Path directory = Mutant.TREE.resolve("server/target/mutants");
         String file = System.getProperty("mutants.results");
-        var results = new Results(file == null ? directory.resolve("results.tsv") : Path.of(file));
+        var results =
+                new ResultsFile(file == null ? directory.resolve("results.tsv") : Path.of(file));
         var effort =
-                new Trial.Effort(
+                new MutantRun.Budget(
                         Long.getLong("mutants.seeds", 100),
                         Long.getLong("mutants.seedsAlone", 20_000),
                         Duration.ofSeconds(Long.getLong("mutants.seconds", 300)));
         List<Mutant> mutants = chosen();
         boolean areAllFound = true;
         for (Mutant mutant : mutants) {
-            Optional<Verdict> known = results.verdict(mutant).filter(Verdict::isFound);
-            Verdict verdict =
-                    known.isPresent() ? known.get() : new Trial(mutant, directory, effort).run();
+            Optional<MutantResult> known = results.result(mutant).filter(MutantResult::isFound);
+            MutantResult verdict =
+                    known.isPresent()
+                            ? known.get()
+                            : new MutantRun(mutant, directory, effort).run();
             if (known.isEmpty()) results.add(mutant, verdict);
             areAllFound &= verdict.isFound();
             System.out.println(mutant.name() + ": " + verdict);
         }
-        Table.of(mutants, results).forEach(System.out::println);
+        ResultsTable.of(mutants, results).forEach(System.out::println);
         if (Boolean.getBoolean("mutants.record")) record(mutants, results);
         return areAllFound;
     }
 
-    private static void record(List<Mutant> mutants, Results results) throws IOException {
-        var recorded = new Results(Results.RECORDED);
+    private static void record(List<Mutant> mutants, ResultsFile results) throws IOException {
+        var recorded = new ResultsFile(ResultsFile.RECORDED);
         for (Mutant mutant : mutants) {
-            Optional<Verdict> verdict = results.verdict(mutant);
+            Optional<MutantResult> verdict = results.result(mutant);
             if (verdict.isPresent()) recorded.add(mutant, verdict.get());
         }
-        recorded.keepOnly(Mutant.all());
-        Table.document(Table.of(Mutant.all(), recorded));
+        recorded.retainOnly(Mutant.all());
+        ResultsTable.document(ResultsTable.of(Mutant.all(), recorded));
     }
 
     private static List<Mutant> chosen() {

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A unified diff. It is applied by its content and not by line numbers, so that it survives other changes in its files. The lines that a hunk expects must occur together exactly once.
+ * A unified diff. It is applied by its content and not by line numbers, so that it survives other
+ * changes in its files. The lines that a hunk expects must occur together exactly once.
  *
  * @param hunks of each file, by its path from the tree's root
  */
@@ -56,10 +57,10 @@ record Patch(Map<String, List<Hunk>> hunks) {
             int found = -1;
             for (int at = 0; at + size <= patched.size(); at++) {
                 if (!patched.subList(at, at + size).equals(hunk.before())) continue;
-                if (found >= 0) throw unfit(file, "stand there more than once", hunk);
+                if (found >= 0) throw doesNotApply(file, "stand there more than once", hunk);
                 found = at;
             }
-            if (found < 0) throw unfit(file, "do not stand there", hunk);
+            if (found < 0) throw doesNotApply(file, "do not stand there", hunk);
             List<String> place = patched.subList(found, found + size);
             place.clear();
             place.addAll(hunk.after());
@@ -67,7 +68,7 @@ record Patch(Map<String, List<Hunk>> hunks) {
         return patched;
     }
 
-    private static IllegalArgumentException unfit(String file, String why, Hunk hunk) {
+    private static IllegalArgumentException doesNotApply(String file, String why, Hunk hunk) {
         String lines = String.join("\n", hunk.before());
         return new IllegalArgumentException(file + ": these lines " + why + ":\n" + lines);
     }

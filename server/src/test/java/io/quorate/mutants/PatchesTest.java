@@ -36,7 +36,7 @@ class PatchesTest {
     }
 
     @Test
-    void thereAreManyAndEachTellsItsStory() {
+    void thereAreManyAndEachIsDocumented() {
         List<Mutant> all = Mutant.all();
         assertTrue(all.size() >= MUTANTS_MIN, "only " + all.size());
         for (Mutant mutant : all) {
@@ -54,6 +54,7 @@ class PatchesTest {
                 boolean isProduction =
                         file.startsWith("server/src/main/java/")
                                 || file.startsWith("client-cli/client/src/main/java/")
+                                || file.startsWith("client-cli/checkers/src/main/java/")
                                 || file.startsWith("client-cli/src/main/java/");
                 assertTrue(isProduction, mutant.name() + ": " + file);
             }
@@ -63,10 +64,10 @@ class PatchesTest {
     /** A new or changed bug must be planted, and its result recorded. */
     @Test
     void eachIsKnownToBeFound() throws IOException {
-        var recorded = new Results(Results.RECORDED);
+        var recorded = new ResultsFile(ResultsFile.RECORDED);
         List<String> unknown = new ArrayList<>();
         for (Mutant mutant : Mutant.all()) {
-            if (recorded.verdict(mutant).filter(Verdict::isFound).isEmpty()) {
+            if (recorded.result(mutant).filter(MutantResult::isFound).isEmpty()) {
                 unknown.add(mutant.name());
             }
         }
@@ -75,8 +76,8 @@ class PatchesTest {
 
     @Test
     void theDocumentationShowsWhatIsRecorded() throws IOException {
-        var recorded = new Results(Results.RECORDED);
-        assertEquals(Table.of(Mutant.all(), recorded), Table.documented());
+        var recorded = new ResultsFile(ResultsFile.RECORDED);
+        assertEquals(ResultsTable.of(Mutant.all(), recorded), ResultsTable.documented());
     }
 
     static Stream<String> namedTests() {
@@ -86,7 +87,7 @@ class PatchesTest {
     @ParameterizedTest
     @MethodSource("namedTests")
     void theTestsThatAreToFindThemExist(String test) throws IOException {
-        assertTrue(TestClasses.fullName(test).endsWith(test));
+        assertTrue(TestClasses.fullName(test).endsWith(test.replace('/', '.')));
     }
 
     private static Patch patch() {
@@ -95,7 +96,7 @@ class PatchesTest {
     }
 
     @Test
-    void aHunkIsFoundWhereverItsLinesStand() {
+    void aHunkIsFoundAtAnyLine() {
         List<String> source = List.of("zero", "one", "two", "three", "four");
         assertEquals(List.of("zero", "one", "TWO", "three", "four"), patch().apply("f", source));
     }

@@ -43,7 +43,13 @@ class PitfallsTest {
     /** The sources of classes of tests, by the class's name. */
     private static Map<String, String> tests() throws IOException {
         var tests = new TreeMap<String, String>();
-        for (String module : List.of("server", "client-cli/client", "client-cli", "deploy")) {
+        for (String module :
+                List.of(
+                        "server",
+                        "client-cli/client",
+                        "client-cli",
+                        "client-cli/checkers",
+                        "deploy/it")) {
             Path root = Mutant.TREE.resolve(module).resolve("src/test/java");
             List<Path> files;
             try (Stream<Path> walk = Files.walk(root)) {
@@ -51,14 +57,14 @@ class PitfallsTest {
             }
             for (Path file : files) {
                 String name = file.getFileName().toString().replace(".java", "");
-                tests.put(name, Files.readString(file));
+                tests.merge(name, Files.readString(file), String::concat);
             }
         }
         return tests;
     }
 
     @Test
-    void everyPitfallIsHeldOffOrWaitsForAFeature() throws IOException {
+    void everyPitfallIsCoveredOrWaitsForAFeature() throws IOException {
         Map<Long, String> rows = rows();
         assertEquals(
                 LongStream.rangeClosed(1, PITFALLS).boxed().toList(), List.copyOf(rows.keySet()));
@@ -71,7 +77,7 @@ class PitfallsTest {
     }
 
     @Test
-    void whateverIsNamedIsThere() throws IOException {
+    void everyNamedTestAndBugExists() throws IOException {
         Map<String, String> tests = tests();
         Set<String> mutants = Mutant.all().stream().map(Mutant::name).collect(Collectors.toSet());
         List<String> missing = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class TestClasses {
 
     private static final List<String> MODULES =
-            List.of("server", "client-cli/client", "client-cli");
+            List.of("server", "client-cli/client", "client-cli/checkers", "client-cli");
 
     private TestClasses() {}
 
@@ -27,7 +27,7 @@ final class TestClasses {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /** The full name of a class of tests. */
+    /** The full name of a test class. Twins are told apart as in {@code raft/FollowerTest}. */
     static String fullName(String simpleName) throws IOException {
         for (String module : MODULES) {
             Path root = Mutant.TREE.resolve(module + "/src/test/java");

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
-import io.quorate.process.Crowd.Manners;
+import io.quorate.process.ConcurrentCallers.ReadMode;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
@@ -88,8 +88,8 @@ class CallMemoryTest {
 
     @Test
     void largeWritesThatComeTogetherAreDoneOrRefused() {
-        try (var writers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            writers.call(PUTS, Manners.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
+        try (var writers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            writers.call(PUTS, ReadMode.READS, KvGrpc.getPutMethod(), CallMemoryTest::put);
             server.await("answered", () -> writers.ended() == PUTS);
             assertTyped(writers);
         }
@@ -97,10 +97,10 @@ class CallMemoryTest {
     }
 
     @Test
-    void largeAnswersThatNobodyReadsLeaveRoomForOthers() {
-        try (var readers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            readers.call(400, Manners.READS_WHEN_TOLD, KvGrpc.getGetMethod(), CallMemoryTest::get);
-            readers.call(200, Manners.READS_WHEN_TOLD, KvGrpc.getRangeMethod(), _ -> list());
+    void unreadLargeResponsesLeaveMemoryForOthers() {
+        try (var readers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            readers.call(400, ReadMode.READS_WHEN_TOLD, KvGrpc.getGetMethod(), CallMemoryTest::get);
+            readers.call(200, ReadMode.READS_WHEN_TOLD, KvGrpc.getRangeMethod(), _ -> list());
             assertServes();
             server.await("answered", () -> isDone(KvGrpc.getGetMethod(), get(0)));
         }
@@ -108,11 +108,11 @@ class CallMemoryTest {
 
     @Test
     void listsThatAreReadTogetherComeToTheirEnd() {
-        try (var readers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            readers.call(250, Manners.READS, KvGrpc.getRangeMethod(), _ -> list());
+        try (var readers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            readers.call(250, ReadMode.READS, KvGrpc.getRangeMethod(), _ -> list());
             server.await("read", () -> readers.ended() == 250);
             assertTyped(readers);
-            assertEquals(readers.done() * KEYS, readers.largeAnswers());
+            assertEquals(readers.done() * KEYS, readers.largeResponses());
         }
         assertServes();
     }
@@ -120,17 +120,17 @@ class CallMemoryTest {
     @Test
     void aLargeChangeReachesHundredsOfWatches() {
         var request = WatchRequest.newBuilder().setKey(key(0)).build();
-        try (var watchers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            watchers.call(400, Manners.READS, WatchGrpc.getWatchMethod(), _ -> request);
+        try (var watchers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            watchers.call(400, ReadMode.READS, WatchGrpc.getWatchMethod(), _ -> request);
             server.await("watched", () -> server.metric("quorate_server_watches") == 400);
             server.await("written", () -> isDone(KvGrpc.getPutMethod(), put(0)));
-            server.await("shown", () -> watchers.largeAnswers() >= 400);
+            server.await("shown", () -> watchers.largeResponses() >= 400);
         }
     }
 
     /** Three pages of keys each, of which one fills what a call may be sent unasked. */
     @Test
-    void rangesThatNobodyReadsTurnNobodyAway() {
+    void unreadRangesCauseNoRefusals() {
         var keys =
                 RangeRequest.newBuilder()
                         .setStart(ByteString.copyFromUtf8("long/"))
@@ -141,18 +141,20 @@ class CallMemoryTest {
             Message put = putLongKey(i);
             server.await("written", () -> isDone(KvGrpc.getPutMethod(), put));
         }
-        try (var readers = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            readers.call(400, Manners.READS_WHEN_TOLD, KvGrpc.getRangeMethod(), _ -> keys);
+        try (var readers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            readers.call(400, ReadMode.READS_WHEN_TOLD, KvGrpc.getRangeMethod(), _ -> keys);
             server.await("begun", () -> readers.begun() + readers.ended() >= 400);
             server.await("read", () -> isDone(KvGrpc.getRangeMethod(), keys));
-            readers.readOn();
+            readers.resumeReading();
             server.await("read on", () -> readers.ended() == 400);
             assertTyped(readers);
-            assertEquals(3 * readers.done(), readers.answers());
+            assertEquals(3 * readers.done(), readers.responds());
         }
     }
 
-    /** Each stream waits for memory for its first responses, and has a window of requests behind. */
+    /**
+     * Each stream waits for memory for its first responses, and has a window of requests behind.
+     */
     @ParameterizedTest
     @ValueSource(ints = {100 << 10, 1 << 20})
     void streamsThatSendAheadWithoutReadingDoNotUseUpTheMemory(int valueBytes) {
@@ -172,8 +174,9 @@ class CallMemoryTest {
                         PipelineRequest.newBuilder().addOperations(put).build()));
         int logged = server.log().length();
         double refused = server.metric(REFUSED);
-        try (var senders = new Crowd(server.clientAddress(), CONNECTIONS)) {
-            senders.stream(500, Manners.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
+        try (var senders = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            senders.stream(
+                    500, ReadMode.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> requests);
             // A client that reads nothing learns of an end only if no response came before it.
             server.await(
                     "ended", () -> senders.ended() > 0 || server.metric(REFUSED) >= refused + 100);
@@ -183,8 +186,8 @@ class CallMemoryTest {
     }
 
     private boolean isDone(MethodDescriptor<?, ?> what, Message request) {
-        try (var caller = new Crowd(server.clientAddress(), 1)) {
-            caller.call(1, Manners.READS, what, _ -> request);
+        try (var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
+            caller.call(1, ReadMode.READS, what, _ -> request);
             server.await("over", () -> caller.ended() == 1);
             return caller.done() == 1;
         }
@@ -200,11 +203,12 @@ class CallMemoryTest {
     }
 
     /** Some were done, and the others know why they were not. */
-    private static void assertTyped(Crowd crowd) {
-        assertTrue(crowd.done() > 0, () -> crowd.ends() + "");
+    private static void assertTyped(ConcurrentCallers crowd) {
+        assertTrue(crowd.done() > 0, () -> crowd.outcomes() + "");
         assertTrue(
-                crowd.ends().keySet().stream().noneMatch(end -> end.startsWith(Crowd.UNTYPED)),
-                () -> crowd.ends() + "");
+                crowd.outcomes().keySet().stream()
+                        .noneMatch(end -> end.startsWith(ConcurrentCallers.UNTYPED)),
+                () -> crowd.outcomes() + "");
     }
 
     /** A small write is done, whatever the others do. */

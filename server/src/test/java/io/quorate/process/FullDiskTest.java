@@ -10,9 +10,9 @@ import com.google.protobuf.Message;
 
 import io.quorate.adapter.rocks.RocksStore;
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
-import io.quorate.process.Crowd.Manners;
+import io.quorate.process.ConcurrentCallers.ReadMode;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
@@ -72,7 +72,7 @@ class FullDiskTest {
     }
 
     @Test
-    void writesAreRefusedAndReadsGoOnUntilThePagesCommandsHaveMadeRoom() throws IOException {
+    void writesAreRefusedAndReadsGoOnUntilTheManualsCommandsFreeSpace() throws IOException {
         try (var server =
                         new ServerProcess(
                                 volume,
@@ -81,15 +81,15 @@ class FullDiskTest {
                                 "8MiB",
                                 "--journal-tail",
                                 "8MiB");
-                var caller = new Crowd(server.clientAddress(), 1)) {
+                var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
             long puts = 0;
             // A flush that is under way at the first refusal may free some space.
             while (isDone(server, caller, put(puts++))
                     || server.metric("quorate_disk_wal_full") == 0) {
-                assertTrue(puts < 400, () -> caller.ends() + "");
+                assertTrue(puts < 400, () -> caller.outcomes() + "");
             }
             long done = caller.done();
-            assertEquals(puts - done, caller.ends().get("NO_SPACE").get(), "the only refusal");
+            assertEquals(puts - done, caller.outcomes().get("NO_SPACE").get(), "the only refusal");
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
             assertEquals(done + 10, caller.done(), "reads go on");
 
@@ -104,7 +104,7 @@ class FullDiskTest {
 
     /** The store has to write files of its own all the time, and finds no space for them. */
     @Test
-    void whatOthersLeaveNoRoomForIsRefusedAndReadsGoOn() {
+    void writesAreRefusedAndReadsGoOnIfOthersFillTheDisk() {
         runs("rm " + volume + "/spare");
         try (var server =
                         new ServerProcess(
@@ -114,14 +114,14 @@ class FullDiskTest {
                                 "64MiB",
                                 "--store-memtable-size",
                                 "8MiB");
-                var caller = new Crowd(server.clientAddress(), 1)) {
+                var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
             for (int i = 0; i < 10; i++) call(server, caller, put(i));
             assertEquals(10, caller.done());
             runs("dd if=/dev/zero of=" + volume + "/filler bs=1M status=none");
-            while (!caller.ends().containsKey("NO_SPACE")) call(server, caller, put(5));
+            while (!caller.outcomes().containsKey("NO_SPACE")) call(server, caller, put(5));
             long puts = caller.done();
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
-            assertEquals(puts + 10, caller.done(), () -> caller.ends() + "");
+            assertEquals(puts + 10, caller.done(), () -> caller.outcomes() + "");
             runs("rm " + volume + "/filler");
             server.await("taking writes", () -> isDone(server, caller, put(0)));
         }
@@ -130,14 +130,14 @@ class FullDiskTest {
     /** A member asks each store again and again, and all stores share RocksDB's flush thread. */
     @Test
     @Timeout(120)
-    void storesThatAreAskedToFlushAllTheTimeGoOnWhenThereIsRoom()
+    void storesThatFlushConstantlyResumeWhenSpaceIsFreed()
             throws IOException, InterruptedException {
         try (var one = RocksStore.open(volume.resolve("one"));
                 var other = RocksStore.open(volume.resolve("other"))) {
             runs("dd if=/dev/zero of=" + volume + "/filler bs=1M status=none");
             for (RocksStore store : List.of(one, other)) {
                 StoreBatch batch = store.batch();
-                batch.put(Family.LATEST, Bytes.utf8("k"), Bytes.wrap(new byte[8 << 20]));
+                batch.put(ColumnFamily.LATEST, Bytes.utf8("k"), Bytes.wrap(new byte[8 << 20]));
                 assertTrue(store.write(batch));
                 assertFalse(store.flush());
             }
@@ -163,7 +163,7 @@ class FullDiskTest {
         }
     }
 
-    private static boolean isDone(ServerProcess server, Crowd caller, Message request) {
+    private static boolean isDone(ServerProcess server, ConcurrentCallers caller, Message request) {
         long before = caller.done();
         call(server, caller, request);
         return caller.done() > before;
@@ -184,10 +184,10 @@ class FullDiskTest {
                 .build();
     }
 
-    private static void call(ServerProcess server, Crowd caller, Message request) {
+    private static void call(ServerProcess server, ConcurrentCallers caller, Message request) {
         long before = caller.ended();
         var method = request instanceof GetRequest ? KvGrpc.getGetMethod() : KvGrpc.getPutMethod();
-        caller.call(1, Manners.READS, method, _ -> request);
+        caller.call(1, ReadMode.READS, method, _ -> request);
         server.await("answered", () -> caller.ended() > before);
     }
 

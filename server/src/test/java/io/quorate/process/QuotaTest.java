@@ -32,12 +32,13 @@ class QuotaTest {
     private final List<Bytes> acknowledged = new ArrayList<>();
 
     @Test
-    void writesAreRefusedUntilThereIsRoomAndNoneIsLost(@TempDir Path directory) throws IOException {
+    void writesAreRefusedUntilThereIsSpaceAndNoneIsLost(@TempDir Path directory)
+            throws IOException {
         try (var server = new ServerProcess(directory, 10_000, "--store-memtable-size", "4MiB");
                 var client = KvClient.of(server.clientAddress())) {
             server.await("taking writes", () -> write(client).isEmpty());
-            try (var trials = new UsedUpQuota(server, "restarting", "pwrite64");
-                    var _ = new UsedUpQuota(server, "rocksdb:high", "write")) {
+            try (var trials = new QuotaFault(server, "restarting", "pwrite64");
+                    var _ = new QuotaFault(server, "rocksdb:high", "write")) {
                 server.await("refusing", () -> write(client).equals(Optional.of(Reason.NO_SPACE)));
                 trials.awaitFailure();
                 trials.awaitFailure();

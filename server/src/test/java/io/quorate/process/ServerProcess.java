@@ -27,9 +27,9 @@ final class ServerProcess implements AutoCloseable {
     private static final Pattern OPTIONS =
             Pattern.compile("-X(mx\\d|X:\\+Use|X:Max|X:\\+Exit)\\S+");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    private static final List<String> TAKEN_BY_CLIENTS =
+    private static final List<String> CLIENT_RESOURCE_GAUGES =
             List.of(
                     "calls",
                     "request_bytes",
@@ -164,7 +164,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Waits for something to hold, as long as the process lives. */
     void await(String what, BooleanSupplier holds) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() > deadline)
                 throw new AssertionError("not " + what + ": " + log());
@@ -182,8 +182,8 @@ final class ServerProcess implements AutoCloseable {
     @Override
     public void close() {
         try {
-            for (String taken : TAKEN_BY_CLIENTS) {
-                await("without " + taken, () -> metric("quorate_server_" + taken) == 0);
+            for (String gauge : CLIENT_RESOURCE_GAUGES) {
+                await("without " + gauge, () -> metric("quorate_server_" + gauge) == 0);
             }
         } finally {
             process.destroyForcibly().onExit().join();

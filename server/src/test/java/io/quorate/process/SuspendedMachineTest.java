@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.adapter.grpc.transport.OneLoop;
+import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.adapter.loop.NodeLoop;
 
 import org.junit.jupiter.api.Tag;
@@ -42,7 +42,7 @@ class SuspendedMachineTest {
 
         private static long ofNode() {
             var time = new CompletableFuture<Long>();
-            try (var one = new OneLoop()) {
+            try (var one = new TestEventLoop()) {
                 new NodeLoop(one.loop, 1, _ -> {}, time::completeExceptionally)
                         .start(time::complete);
                 return time.join();
@@ -50,7 +50,7 @@ class SuspendedMachineTest {
         }
 
         private static Object ofClient() throws ReflectiveOperationException {
-            Class<?> elapsed = Class.forName("io.quorate.client.Elapsed");
+            Class<?> elapsed = Class.forName("io.quorate.client.SuspendAwareClock");
             Field time = elapsed.getDeclaredField("TIME");
             Method nanos = elapsed.getDeclaredMethod("nanos");
             time.setAccessible(true);

@@ -1,19 +1,19 @@
 package io.quorate.replica;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Bearings;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.vote.Quorums;
 
@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A test engine that checks that the replica relies only on the engine contract. It has one fixed leader, and slots that are
- * persisted, sent and acknowledged in falling order, as no Raft would. The replica and the journal must not notice.
+ * A test engine that checks that the replica relies only on the engine contract. It has one fixed
+ * leader, and slots that are persisted, sent and acknowledged in falling order, as no Raft would.
+ * The replica and the journal must not notice.
  */
 final class FixedLeaderEngine implements Engine {
 
@@ -59,9 +60,9 @@ final class FixedLeaderEngine implements Engine {
     private long lastTicket;
     private long chosen;
     private long applied;
-    private long nextTellNanos;
+    private long nextHeartbeatNanos;
 
-    FixedLeaderEngine(NodeId self, NodeId leader, Recovered recovered) {
+    FixedLeaderEngine(NodeId self, NodeId leader, RecoveredState recovered) {
         this.self = self;
         this.leader = leader;
         this.members = recovered.members();
@@ -89,17 +90,17 @@ final class FixedLeaderEngine implements Engine {
                                     : new Effect.RefuseRead(read.ticket(), notLeader()));
             case Input.Persisted persisted -> persisted(persisted.ticket());
             case Input.TurnEnds _ -> emit();
-            case Input.Reconfigure asked -> refuse(asked.request());
-            case Input.TransferLeadership asked -> refuse(asked.request());
+            case Input.Reconfigure request -> refuse(request.request());
+            case Input.TransferLeadership request -> refuse(request.request());
             case Input.Applied _,
                     Input.Fetched _,
                     Input.SnapshotEnded _,
                     Input.SnapshotInstalled _,
-                    Input.StateGivenUp _,
-                    Input.Met _,
+                    Input.StateDiscarded _,
+                    Input.NodeIdentified _,
                     Input.ConnectionClosed _,
-                    Input.Founded _,
-                    Input.Unfit _,
+                    Input.GroupCreated _,
+                    Input.Unhealthy _,
                     Input.Resign _ -> {}
         }
         return effects;
@@ -112,8 +113,8 @@ final class FixedLeaderEngine implements Engine {
 
     /** The leader announces what is chosen, and resends what is not. */
     private void tick(long nowNanos) {
-        if (nowNanos < nextTellNanos) return;
-        nextTellNanos = nowNanos + 10_000_000;
+        if (nowNanos < nextHeartbeatNanos) return;
+        nextHeartbeatNanos = nowNanos + 10_000_000;
         if (!isLeader()) return;
         for (NodeId peer : membership.members()) {
             if (peer.equals(self)) continue;
@@ -152,7 +153,8 @@ final class FixedLeaderEngine implements Engine {
     private void persist(Entry entry) {
         slots.put(entry.index(), entry);
         slotOfTicket.put(++lastTicket, entry.index());
-        effects.add(new Effect.Persist(lastTicket, List.of(new Durable.Written(List.of(entry)))));
+        effects.add(
+                new Effect.Persist(lastTicket, List.of(new JournalRecord.Written(List.of(entry)))));
     }
 
     private void take(NodeId from, Message message) {
@@ -167,7 +169,7 @@ final class FixedLeaderEngine implements Engine {
                                 lastTicket, from, new Message.Accepted(accept.entry().index())));
             }
             case Message.Accepted accepted -> holds(from, accepted.index());
-            case Message.Chosen told -> chosen = Math.max(chosen, told.upTo());
+            case Message.Chosen commit -> chosen = Math.max(chosen, commit.upTo());
         }
         apply();
     }
@@ -201,11 +203,11 @@ final class FixedLeaderEngine implements Engine {
 
     @Override
     public long wakeNanos() {
-        return nextTellNanos;
+        return nextHeartbeatNanos;
     }
 
     @Override
-    public Bearings bearings() {
+    public EngineView view() {
         return status();
     }
 

@@ -1,15 +1,16 @@
 package io.quorate.replica;
 
-import static io.quorate.replica.DigestReplicaTest.compare;
-import static io.quorate.replica.DigestReplicaTest.follower;
-import static io.quorate.replica.DigestReplicaTest.goWrong;
-import static io.quorate.replica.DigestReplicaTest.rot;
+import static io.quorate.replica.CorruptionReplicaTest.compare;
+import static io.quorate.replica.CorruptionReplicaTest.follower;
+import static io.quorate.replica.CorruptionReplicaTest.goWrong;
+import static io.quorate.replica.CorruptionReplicaTest.rot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.DigestLimits;
 import io.quorate.replica.digest.DigestMessage;
 
@@ -25,22 +26,22 @@ final class IdleReplicaTest {
     private static final long MILLISECOND = 1_000_000;
     private static final int PERIOD_MILLIS = 200;
 
-    private static ReplicaCluster cluster(Limits limits, long scrubBytesPerSecond) {
+    private static ReplicaCluster cluster(ReplicaLimits limits, long scrubBytesPerSecond) {
         var digests =
                 new DigestLimits(
                         PERIOD_MILLIS * MILLISECOND, scrubBytesPerSecond, 300 * MILLISECOND);
-        return new ReplicaCluster(3, limits.with(digests), DigestReplicaTest::engine);
+        return new ReplicaCluster(3, limits.with(digests), CorruptionReplicaTest::engine);
     }
 
     private static ReplicaCluster atRest(ReplicaCluster cluster) {
-        cluster.raiseVersion();
-        cluster.putSurely("first", "of all");
+        cluster.upgradeVersion();
+        cluster.putUntilDone("first", "of all");
         cluster.run(5 * PERIOD_MILLIS);
         return cluster;
     }
 
     private static ReplicaCluster idle() {
-        return atRest(cluster(Limits.defaults(), 0));
+        return atRest(cluster(ReplicaLimits.defaults(), 0));
     }
 
     private static long growth(ReplicaCluster cluster, int millis, LongSupplier count) {
@@ -83,20 +84,20 @@ final class IdleReplicaTest {
     /** Members of the first release cannot ask for a comparison. */
     @Test
     void beforeTheVersionRisesItComparesInEveryPeriod() {
-        ReplicaCluster cluster = cluster(Limits.defaults(), 0);
-        cluster.putSurely("first", "of all");
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults(), 0);
+        cluster.putUntilDone("first", "of all");
         assertEquals(10, entries(cluster, 10 * PERIOD_MILLIS));
     }
 
     @Test
     void aChangeCostsTwoComparisons() {
         ReplicaCluster cluster = idle();
-        cluster.putSurely("second", "later");
+        cluster.putUntilDone("second", "later");
         assertEquals(2, entries(cluster, 10 * PERIOD_MILLIS));
     }
 
     @Test
-    void aFollowerThatIsAskedGetsAComparisonAlthoughItsFirstWishIsLost() {
+    void aFollowerGetsAComparisonAlthoughItsFirstRequestIsLost() {
         ReplicaCluster cluster = idle();
         long before = cluster.leader().status().appliedIndex();
         var wishes = new AtomicInteger();
@@ -117,23 +118,24 @@ final class IdleReplicaTest {
     }
 
     @Test
-    void aFollowerThatFindsRotIsReplacedAndTheGroupRestsAgain() {
-        ReplicaCluster cluster = atRest(cluster(Limits.defaults(), 1 << 20));
-        ReplicaMember rotten = follower(cluster);
-        rot(rotten);
-        cluster.runUntil("another state", rotten::hasBeenReplaced);
+    void aFollowerThatFindsCorruptionIsReplacedAndTheGroupIsIdleAgain() {
+        ReplicaCluster cluster = atRest(cluster(ReplicaLimits.defaults(), 1 << 20));
+        ReplicaMember corrupt = follower(cluster);
+        rot(corrupt);
+        cluster.runUntil("another state", corrupt::hasBeenReplaced);
         cluster.run(5 * PERIOD_MILLIS);
         assertEquals(0, entries(cluster, 1_000));
     }
 
     private static void grant(ReplicaCluster cluster, long millis) {
         var grant = new Command.GrantLease(0, millis * MILLISECOND);
-        cluster.leader().post(new Arrival.Write(CommandCodec.encode(grant), new WriteRecord()));
+        cluster.leader()
+                .post(new ReplicaInput.Write(CommandCodec.encode(grant), new RecordedWrite()));
         cluster.run((int) millis - 10);
     }
 
     @Test
-    void aLeaseEndsOnTimeAndNotAtTheNextHeartbeat() {
+    void aLeaseExpiresOnTimeAndNotAtTheNextHeartbeat() {
         ReplicaCluster cluster = idle();
         for (long millis : List.of(1_510L, 1_520L)) {
             grant(cluster, millis);
@@ -143,21 +145,22 @@ final class IdleReplicaTest {
     }
 
     @Test
-    void aLeaderThatCannotEndADueLeaseDoesNotSpin() {
+    void aLeaderThatCannotExpireADueLeaseDoesNotSpin() {
         ReplicaCluster cluster = idle();
         grant(cluster, 1_500);
-        cluster.leader().post(new Arrival.JournalRoom(false));
+        cluster.leader().post(new ReplicaInput.JournalSpace(false));
         long ticks = growth(cluster, 110, cluster.leader()::ticks);
         assertEquals(21, (double) ticks, 2);
     }
 
     @Test
     void entriesBeyondATurnAreAppliedInTheNextOnes() {
-        ReplicaCluster cluster = atRest(cluster(new Limits(1_000, 1, 1 << 20, 1_000, 1 << 20), 0));
+        ReplicaCluster cluster =
+                atRest(cluster(new ReplicaLimits(1_000, 1, 1 << 20, 1_000, 1 << 20), 0));
         ReplicaMember leader = cluster.leader();
-        WriteRecord first = cluster.put(leader, "k", "0");
+        RecordedWrite first = cluster.put(leader, "k", "0");
         for (int i = 1; i < 88; i++) cluster.put(leader, "k", "v" + i);
-        cluster.runUntil("the first eight", first::isAnswered);
+        cluster.runUntil("the first eight", first::isComplete);
         assertEquals(80, growth(cluster, 10, () -> leader.status().revision()));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.replica;
 
-import static io.quorate.core.command.Limits.DUE_KEYS_MAX;
+import static io.quorate.core.command.Limits.EXPIRED_KEYS_MAX;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,14 +10,16 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,9 +34,9 @@ final class LogTimeReplicaTest {
     private static final long TTL_MS = 2_000;
 
     private final ReplicaCluster cluster =
-            new ReplicaCluster(3, Limits.defaults(), LogTimeReplicaTest::engine);
+            new ReplicaCluster(3, ReplicaLimits.defaults(), LogTimeReplicaTest::engine);
 
-    private static RaftEngine engine(NodeId self, Recovered recovered) {
+    private static RaftEngine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
         return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
     }
@@ -43,16 +45,16 @@ final class LogTimeReplicaTest {
     void aClientExpiresWithoutAnyOtherEntry() {
         long client = register();
         cluster.run((int) TTL_MS - 500);
-        assertEquals(new Outcome.Nothing(), surely(new Command.KeepClient(client)));
+        assertEquals(new Outcome.Nothing(), surely(new Command.KeepAliveClient(client)));
         cluster.run((int) TTL_MS - 500);
-        assertEquals(new Outcome.Nothing(), surely(new Command.KeepClient(client)));
+        assertEquals(new Outcome.Nothing(), surely(new Command.KeepAliveClient(client)));
         long index = cluster.leader().status().appliedIndex();
         cluster.runUntil("the time", () -> cluster.leader().status().appliedIndex() > index);
         cluster.run(100);
         assertEquals(index + 1, cluster.leader().status().appliedIndex(), "one entry says it");
         assertEquals(
-                new Outcome.Refused(new Objection.UnknownClient(client)),
-                surely(new Command.KeepClient(client)));
+                new Outcome.Refused(new Rejection.UnknownClient(client)),
+                surely(new Command.KeepAliveClient(client)));
     }
 
     /** Nobody led meanwhile, so that time does not count. */
@@ -68,7 +70,7 @@ final class LogTimeReplicaTest {
                         cluster.members().stream()
                                 .anyMatch(
                                         member -> member != old && member.isUp() && leads(member)));
-        assertEquals(new Outcome.Nothing(), surely(new Command.KeepClient(client)));
+        assertEquals(new Outcome.Nothing(), surely(new Command.KeepAliveClient(client)));
     }
 
     private static boolean leads(ReplicaMember member) {
@@ -76,30 +78,33 @@ final class LogTimeReplicaTest {
     }
 
     @Test
-    void aClientsRetryAtAnotherLeaderIsAnsweredWhatItCameTo() {
+    void aRetryAtAnotherLeaderGetsTheOriginalOutcome() {
         long client = register();
         var put = new Command.Put(1, Bytes.utf8("k"), Bytes.utf8("v"));
         var once = new Command.Once(client, 1, 1, CommandCodec.encode(put));
         Outcome first = surely(once);
         cluster.leader().crash();
-        cluster.putSurely("k", "later");
+        cluster.putUntilDone("k", "later");
         assertEquals(first, surely(once));
     }
 
-    /** A new leader does not know the log time yet, and a write that needs no time must not overtake. */
+    /**
+     * A new leader does not know the log time yet, and a write that needs no time must not
+     * overtake.
+     */
     @Test
-    void whatIsToBeDoneBehindARefusedWriteIsNotDone() {
+    void aWriteOrderedAfterARefusedWriteIsRefused() {
         cluster.leader().crash();
         ReplicaMember leader = cluster.leader();
-        var first = new WriteRecord();
-        var second = new WriteRecord().behind(first);
+        var first = new RecordedWrite();
+        var second = new RecordedWrite().after(first);
         var register = new Command.RegisterClient(TTL_MS * 1_000_000, Command.Order.BY_SEQUENCE);
         var put = new Command.Put(1, Bytes.utf8("k"), Bytes.utf8("v"));
-        leader.post(new Arrival.Write(CommandCodec.encode(register), first));
-        leader.post(new Arrival.Write(CommandCodec.encode(put), second));
-        cluster.runUntil("both answers", () -> first.isAnswered() && second.isAnswered());
+        leader.post(new ReplicaInput.Write(CommandCodec.encode(register), first));
+        leader.post(new ReplicaInput.Write(CommandCodec.encode(put), second));
+        cluster.runUntil("both answers", () -> first.isComplete() && second.isComplete());
         assertEquals(Optional.of(new Failure.NotLeader(Optional.empty())), first.failure());
-        assertEquals(Optional.of(new Failure.OutOfTurn()), second.failure());
+        assertEquals(Optional.of(new Failure.OutOfOrder()), second.failure());
     }
 
     @Test
@@ -119,31 +124,31 @@ final class LogTimeReplicaTest {
                             Previous.LEFT_OUT));
         }
         Bytes txn = CommandCodec.encode(new Command.Txn(List.of(), puts, List.of()));
-        int txns = DUE_KEYS_MAX / puts.size();
-        var last = new WriteRecord();
+        int txns = EXPIRED_KEYS_MAX / puts.size();
+        var last = new RecordedWrite();
         for (int i = 1; i <= txns; i++) {
-            leader.post(new Arrival.Write(txn, i == txns ? last : new WriteRecord()));
+            leader.post(new ReplicaInput.Write(txn, i == txns ? last : new RecordedWrite()));
         }
-        cluster.runUntil("all transactions", last::isAnswered);
+        cluster.runUntil("all transactions", last::isComplete);
         assertEquals(4, leader.status().appliedIndex() - before - txns, "entries with the time");
     }
 
     /** Otherwise a busy leader, whose turns are long, would run into the limit of leases. */
     @Test
-    void aTurnMayEndAsManyLeasesAsItMakes() {
+    void aTurnMayExpireAsManyLeasesAsItCreates() {
         register();
         ReplicaMember leader = cluster.leader();
         long before = leader.status().appliedIndex();
-        int leases = 2 * DUE_KEYS_MAX;
-        var last = new WriteRecord();
+        int leases = 2 * EXPIRED_KEYS_MAX;
+        var last = new RecordedWrite();
         for (int id = 1; id <= leases; id++) {
             Bytes grant = CommandCodec.encode(new Command.GrantLease(id, TTL_MS * 1_000_000));
-            leader.post(new Arrival.Write(grant, id == leases ? last : new WriteRecord()));
+            leader.post(new ReplicaInput.Write(grant, id == leases ? last : new RecordedWrite()));
         }
-        cluster.runUntil("all leases", last::isAnswered);
+        cluster.runUntil("all leases", last::isComplete);
         long withTheTime = leader.status().appliedIndex() - before - leases;
         // A lease and its key count as two.
-        assertTrue(withTheTime * DUE_KEYS_MAX >= 2L * leases, withTheTime + " entries");
+        assertTrue(withTheTime * EXPIRED_KEYS_MAX >= 2L * leases, withTheTime + " entries");
     }
 
     private long register() {
@@ -157,9 +162,9 @@ final class LogTimeReplicaTest {
     private Outcome surely(Command command) {
         Optional<Outcome> outcome = Optional.empty();
         while (outcome.isEmpty()) {
-            var record = new WriteRecord();
-            cluster.leader().post(new Arrival.Write(CommandCodec.encode(command), record));
-            cluster.runUntil("an answer to " + command, record::isAnswered);
+            var record = new RecordedWrite();
+            cluster.leader().post(new ReplicaInput.Write(CommandCodec.encode(command), record));
+            cluster.runUntil("an answer to " + command, record::isComplete);
             outcome = record.outcome();
         }
         return outcome.get();

@@ -14,7 +14,7 @@ class LogTimeTest {
     LogTimeTest() {
         time.leads(7, 1_000, 100);
         time.leads(7, 1_050, 100);
-        time.forget();
+        time.reset();
     }
 
     @Test

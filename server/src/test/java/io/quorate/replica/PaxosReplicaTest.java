@@ -12,10 +12,11 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.LogMemory;
-import io.quorate.core.engine.Recovered;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 import io.quorate.core.raft.RaftConfig;
-import io.quorate.simulation.Engines;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.simulation.node.EngineFactory;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,9 @@ import java.util.SplittableRandom;
 final class PaxosReplicaTest extends ReplicaContract {
 
     @Override
-    Engine engine(NodeId self, Recovered recovered) {
+    Engine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
-        return Engines.make(
+        return EngineFactory.create(
                 EngineKind.PAXOS,
                 RaftConfig.defaults(),
                 self,
@@ -38,9 +39,9 @@ final class PaxosReplicaTest extends ReplicaContract {
     }
 
     @Test
-    void aDeposedLeadersCallerHearsDoneWhenTheNextBallotFinishesItsWrite() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
-        cluster.putSurely("warm", "up");
+    void aDeposedLeadersWriteSucceedsWhenTheNextBallotFinishesIt() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        cluster.putUntilDone("warm", "up");
         ReplicaMember deposed = cluster.leader();
         long round = deposed.status().engine().round();
         cluster.disturb(
@@ -48,15 +49,15 @@ final class PaxosReplicaTest extends ReplicaContract {
                         message instanceof Accepted it && it.round() == round
                                 ? ReplicaCluster.Fate.LOST
                                 : ReplicaCluster.Fate.IN_TIME);
-        WriteRecord write = cluster.put(deposed, "k", "v");
-        cluster.runUntil("an answer", write::isAnswered);
+        RecordedWrite write = cluster.put(deposed, "k", "v");
+        cluster.runUntil("an answer", write::isComplete);
         assertEquals(Optional.of(new Outcome.Put(2)), write.outcome());
         assertTrue(deposed.status().engine().round() > round);
     }
 
     @Test
-    void aWriteThatTurnsUpAfterItsNumberedRepetitionIsDoneOnce() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void aWriteThatAppearsAfterItsNumberedRetryIsAppliedOnce() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         var register = new Command.RegisterClient(600_000_000_000L, Command.Order.BY_SEQUENCE);
         long client = ((Outcome.Registered) done(cluster, register)).client();
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.utf8("v"));
@@ -65,7 +66,7 @@ final class PaxosReplicaTest extends ReplicaContract {
         ReplicaMember first = cluster.leader();
         cluster.disturb(_ -> ReplicaCluster.Fate.LOST);
         for (int i = 0; i < 20; i++) cluster.put(first, "before", "it");
-        first.post(new Arrival.Write(CommandCodec.encode(once), new WriteRecord()));
+        first.post(new ReplicaInput.Write(CommandCodec.encode(once), new RecordedWrite()));
         cluster.run(10);
         long slot = first.status().engine().lastIndex();
         first.crash();
@@ -84,9 +85,9 @@ final class PaxosReplicaTest extends ReplicaContract {
     private static Outcome done(ReplicaCluster cluster, Command command) {
         ReplicaMember leader = cluster.leader();
         cluster.run(20);
-        var answer = new WriteRecord();
-        leader.post(new Arrival.Write(CommandCodec.encode(command), answer));
-        cluster.runUntil("an answer", answer::isAnswered);
-        return answer.outcome().orElseThrow();
+        var response = new RecordedWrite();
+        leader.post(new ReplicaInput.Write(CommandCodec.encode(command), response));
+        cluster.runUntil("an answer", response::isComplete);
+        return response.outcome().orElseThrow();
     }
 }

@@ -9,6 +9,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.session.Floor;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaPosition;
 
 import org.junit.jupiter.api.Test;
 
@@ -19,12 +21,12 @@ import java.util.Optional;
 class PendingWritesTest {
 
     private static final Failure UNKNOWN = new Failure.OutcomeUnknown("in a test");
-    private static final Standing SOMEWHERE = new Standing(3, new Floor(0, 1));
+    private static final ReplicaPosition SOMEWHERE = new ReplicaPosition(3, new Floor(0, 1));
 
     private final PendingWrites writes = new PendingWrites();
 
-    private WriteRecord accepted(long request, long term, long index) {
-        var write = new WriteRecord();
+    private RecordedWrite accepted(long request, long term, long index) {
+        var write = new RecordedWrite();
         writes.proposed(request, write);
         writes.accepted(new LogId(term, index), List.of(request));
         return write;
@@ -36,33 +38,33 @@ class PendingWritesTest {
     }
 
     @Test
-    void theLogThatGoesOnSaysWhatBecameOfThem() {
-        WriteRecord kept = accepted(1, 2, 5);
-        WriteRecord lost = accepted(2, 2, 6);
+    void theNextLeadersLogDecidesTheirOutcome() {
+        RecordedWrite kept = accepted(1, 2, 5);
+        RecordedWrite lost = accepted(2, 2, 6);
         writes.leadershipEnded(0);
-        assertFalse(kept.isAnswered() || lost.isAnswered());
+        assertFalse(kept.isComplete() || lost.isComplete());
         applied(2, 5);
         applied(3, 6);
         assertTrue(kept.isDone());
         assertEquals(Optional.of(new Failure.NotLeader(Optional.empty())), lost.failure());
-        assertEquals(0, writes.expire(PendingWrites.PATIENCE_NANOS, UNKNOWN));
+        assertEquals(0, writes.expire(PendingWrites.TIMEOUT_NANOS, UNKNOWN));
     }
 
     @Test
-    void nobodyWaitsForEver() {
-        WriteRecord first = accepted(1, 2, 5);
+    void waitingWritesTimeOut() {
+        RecordedWrite first = accepted(1, 2, 5);
         writes.leadershipEnded(0);
-        WriteRecord second = accepted(2, 4, 6);
+        RecordedWrite second = accepted(2, 4, 6);
         writes.leadershipEnded(10);
-        WriteRecord third = accepted(3, 6, 7);
-        assertEquals(0, writes.expire(PendingWrites.PATIENCE_NANOS - 1, UNKNOWN));
-        assertEquals(1, writes.expire(PendingWrites.PATIENCE_NANOS, UNKNOWN));
+        RecordedWrite third = accepted(3, 6, 7);
+        assertEquals(0, writes.expire(PendingWrites.TIMEOUT_NANOS - 1, UNKNOWN));
+        assertEquals(1, writes.expire(PendingWrites.TIMEOUT_NANOS, UNKNOWN));
         assertEquals(Optional.of(UNKNOWN), first.failure());
-        assertFalse(second.isAnswered(), "the end of a later leadership counts for it");
-        assertEquals(1, writes.expire(PendingWrites.PATIENCE_NANOS + 10, UNKNOWN));
+        assertFalse(second.isComplete(), "the end of a later leadership counts for it");
+        assertEquals(1, writes.expire(PendingWrites.TIMEOUT_NANOS + 10, UNKNOWN));
         assertEquals(Optional.of(UNKNOWN), second.failure());
         assertEquals(0, writes.expire(Long.MAX_VALUE - 1, UNKNOWN));
-        assertFalse(third.isAnswered(), "its leadership goes on");
+        assertFalse(third.isComplete(), "its leadership goes on");
         applied(6, 7);
         assertTrue(third.isDone());
     }

@@ -7,10 +7,12 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
 import io.quorate.core.raft.RaftMessage;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,13 +23,13 @@ import java.util.SplittableRandom;
 final class RaftReplicaTest extends ReplicaContract {
 
     @Override
-    Engine engine(NodeId self, Recovered recovered) {
+    Engine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
         return new RaftEngine(RaftConfig.defaults(), self, recovered, random);
     }
 
     @Test
-    void theJournalGivesUpWhatIsDurablyAppliedHereAndDurableEverywhere() {
+    void theJournalReleasesWhatIsDurablyAppliedHereAndDurableEverywhere() {
         ReplicaCluster cluster = cluster(flushingAt(20_000));
         for (int i = 0; i < 4_000; i++) cluster.put(cluster.leader(), "k" + i, "v".repeat(100));
         cluster.settle();
@@ -39,27 +41,27 @@ final class RaftReplicaTest extends ReplicaContract {
     }
 
     @Test
-    void aLeaderWhoseJournalHasNoRoomLetsAnotherLead() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void aLeaderWithAFullDiskTransfersLeadership() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember full = cluster.leader();
-        cluster.putSurely("warm", "up");
-        full.post(new Arrival.JournalRoom(false));
+        cluster.putUntilDone("warm", "up");
+        full.post(new ReplicaInput.JournalSpace(false));
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, full));
-        WriteRecord write = cluster.put(cluster.leader(), "k", "v");
+        RecordedWrite write = cluster.put(cluster.leader(), "k", "v");
         cluster.runUntil("an answer", write::isDone);
     }
 
     /** The two with full disks would transfer the leadership to each other for ever. */
     @Test
-    void aLeadershipGoesRoundUntilSomebodyHasRoom() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void leadershipMovesOnUntilAMemberHasFreeSpace() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember hasRoom = cluster.members().getLast();
-        hasRoom.post(new Arrival.JournalRoom(false));
+        hasRoom.post(new ReplicaInput.JournalSpace(false));
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, hasRoom));
-        hasRoom.post(new Arrival.JournalRoom(true));
+        hasRoom.post(new ReplicaInput.JournalSpace(true));
         for (ReplicaMember member : cluster.members()) {
-            if (member != hasRoom) member.post(new Arrival.JournalRoom(false));
+            if (member != hasRoom) member.post(new ReplicaInput.JournalSpace(false));
         }
 
         cluster.runUntil("a leader with room", () -> cluster.leader() == hasRoom);
@@ -70,9 +72,9 @@ final class RaftReplicaTest extends ReplicaContract {
      */
     @Test
     void aLeaderThatGetsNothingCommittedLetsAnotherLead() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         long term = leader.status().engine().round();
         cluster.disturb(
                 message ->
@@ -84,46 +86,46 @@ final class RaftReplicaTest extends ReplicaContract {
         cluster.put(leader, "k", "v");
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, leader));
-        cluster.putSurely("k", "w");
+        cluster.putUntilDone("k", "w");
     }
 
     /** Any transferee may lack too much of the log, and reach one that does not. */
     @Test
-    void aLeaderWithoutRoomResignsIfNobodyTakesOver() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void aLeaderWithAFullDiskResignsIfNobodyTakesOver() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember full = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         cluster.disturb(
                 message ->
                         message instanceof RaftMessage.TimeoutNow
                                 ? ReplicaCluster.Fate.LOST
                                 : ReplicaCluster.Fate.IN_TIME);
-        full.post(new Arrival.JournalRoom(false));
+        full.post(new ReplicaInput.JournalSpace(false));
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, full));
     }
 
     @Test
-    void aFollowerWithoutRoomNamesTheLeaderAllTheSame() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void aFollowerWithAFullDiskStillNamesTheLeader() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         cluster.settle();
         ReplicaMember full =
                 cluster.members().stream().filter(other -> other != leader).findFirst().get();
-        full.post(new Arrival.JournalRoom(false));
+        full.post(new ReplicaInput.JournalSpace(false));
 
-        WriteRecord write = cluster.put(full, "k", "v");
-        cluster.runUntil("an answer", write::isAnswered);
+        RecordedWrite write = cluster.put(full, "k", "v");
+        cluster.runUntil("an answer", write::isComplete);
         assertEquals(new Failure.NotLeader(Optional.of(leader.id())), write.failure().get());
     }
 
     /** A caller that took it for the leader would retry there for ever. */
     @Test
-    void whoHasTooMuchToDoAndDoesNotLeadNamesTheLeader() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void anOverloadedFollowerNamesTheLeader() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         cluster.settle();
         ReplicaMember follower =
                 cluster.members().stream().filter(other -> other != leader).findFirst().get();
@@ -132,70 +134,70 @@ final class RaftReplicaTest extends ReplicaContract {
         var overloaded = new Failure.Overloaded("mailbox");
         assertEquals(names, writeRefusedBy(follower));
         assertEquals(overloaded, writeRefusedBy(leader));
-        assertEquals(names, readRefusedBy(follower, Arrival.Level.LINEARIZABLE));
-        assertEquals(overloaded, readRefusedBy(follower, Arrival.Level.EVENTUAL));
+        assertEquals(names, readRefusedBy(follower, ReplicaInput.ReadLevel.LINEARIZABLE));
+        assertEquals(overloaded, readRefusedBy(follower, ReplicaInput.ReadLevel.EVENTUAL));
     }
 
     private static Failure writeRefusedBy(ReplicaMember member) {
-        var write = new WriteRecord();
-        member.refuse(new Arrival.Write(Bytes.utf8("never decoded"), write));
+        var write = new RecordedWrite();
+        member.refuse(new ReplicaInput.Write(Bytes.utf8("never decoded"), write));
         return write.failure().orElseThrow();
     }
 
-    private static Failure readRefusedBy(ReplicaMember member, Arrival.Level level) {
-        var read = new ReadRecord("k");
-        member.refuse(new Arrival.Read(level, read));
+    private static Failure readRefusedBy(ReplicaMember member, ReplicaInput.ReadLevel level) {
+        var read = new RecordedRead("k");
+        member.refuse(new ReplicaInput.Read(level, read));
         return read.failure().orElseThrow();
     }
 
     @Test
-    void aReadOfThePastWaitsUntilItsRevisionIsHere() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
-        for (int i = 1; i <= 30; i++) cluster.putSurely("k", "v" + i);
+    void aReadAtARevisionWaitsUntilItIsApplied() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        for (int i = 1; i <= 30; i++) cluster.putUntilDone("k", "v" + i);
         for (ReplicaMember member : cluster.members()) {
-            var read = new ReadRecord("k");
-            member.post(new Arrival.ReadPast(30, read));
-            cluster.runUntil("an answer", read::isAnswered);
+            var read = new RecordedRead("k");
+            member.post(new ReplicaInput.ReadAtRevision(30, read));
+            cluster.runUntil("an answer", read::isComplete);
             assertEquals(Optional.of("v30"), read.value(), member.id().toString());
         }
     }
 
     @Test
     void aReadOfARevisionThatWasNeverMadeIsRefused() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
-        cluster.putSurely("k", "v");
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        cluster.putUntilDone("k", "v");
         for (ReplicaMember member : cluster.members()) {
-            var read = new ReadRecord("k");
-            member.post(new Arrival.ReadPast(2, read));
-            cluster.runUntil("an answer", read::isAnswered);
+            var read = new RecordedRead("k");
+            member.post(new ReplicaInput.ReadAtRevision(2, read));
+            cluster.runUntil("an answer", read::isComplete);
             assertEquals(Optional.of(new Failure.FutureRevision(2, 1)), read.failure());
         }
     }
 
     @Test
-    void aLeaderWhoseStoreTakesNothingForLongLetsAnotherLead() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
+    void aLeaderWithALongStoreStallTransfersLeadership() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
         ReplicaMember stuck = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         stuck.stallStore(true);
-        WriteRecord lost = cluster.put(stuck, "k", "v");
+        RecordedWrite lost = cluster.put(stuck, "k", "v");
 
         cluster.runUntil("another leader", () -> isLedByAnother(cluster, stuck));
         cluster.runUntil("an answer", () -> lost.failure().isPresent());
         assertTrue(lost.failure().orElseThrow() instanceof Failure.OutcomeUnknown);
-        WriteRecord write = cluster.put(cluster.leader(), "k", "w");
+        RecordedWrite write = cluster.put(cluster.leader(), "k", "w");
         cluster.runUntil("an answer", write::isDone);
     }
 
     @Test
-    void aMemberWhoseJournalLostRecordsIsMendedByTheOthersAndCountsAgain() {
-        ReplicaCluster cluster = cluster(Limits.defaults());
-        for (int i = 0; i < 100; i++) cluster.putSurely("k" + i, "before");
+    void aMemberWhoseJournalLostRecordsIsRepairedByTheOthersAndCountsAgain() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        for (int i = 0; i < 100; i++) cluster.putUntilDone("k" + i, "before");
         ReplicaMember damaged = cluster.leader();
         cluster.settle();
         damaged.crash();
-        damaged.loseRecord();
-        cluster.putSurely("k0", "meanwhile");
+        damaged.corruptRecord();
+        cluster.putUntilDone("k0", "meanwhile");
         damaged.start();
         assertEquals(EngineStatus.Role.MENDING, damaged.status().engine().role());
 
@@ -209,10 +211,10 @@ final class RaftReplicaTest extends ReplicaContract {
                         .get();
         cluster.settle();
         other.crash();
-        cluster.putSurely("k1", "after");
+        cluster.putUntilDone("k1", "after");
         damaged.crash();
         damaged.start();
-        cluster.putSurely("k2", "after");
+        cluster.putUntilDone("k2", "after");
         cluster.settle();
         assertEquals(Optional.of("meanwhile"), damaged.get("k0"));
         assertEquals(Optional.of("after"), damaged.get("k1"));

@@ -11,7 +11,9 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.snapshot.SnapshotMessage;
 
 import java.util.ArrayList;
@@ -22,20 +24,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Replicas over journals and stores in memory, stepped by the test on one thread by virtual time: each
- * step is a millisecond, in which messages of the step before arrive, disks finish and turns run.
+ * Replicas over journals and stores in memory, stepped by the test on one thread by virtual time:
+ * each step is a millisecond, in which messages of the step before arrive, disks finish and turns
+ * run.
  */
 final class ReplicaCluster {
 
     /** Makes the engine that is under test. */
     interface Engines {
-        Engine make(NodeId self, Recovered recovered);
+        Engine make(NodeId self, RecoveredState recovered);
     }
 
     private static final long STEP_NANOS = 1_000_000;
     private static final int STEPS_MAX = 60_000;
 
-    private record Flying(NodeId from, NodeId to, PeerMessage message) {}
+    private record InFlight(NodeId from, NodeId to, PeerMessage message) {}
 
     /** What becomes of a message. */
     enum Fate {
@@ -48,21 +51,22 @@ final class ReplicaCluster {
     }
 
     private final List<ReplicaMember> members = new ArrayList<>();
-    private final List<Flying> network = new ArrayList<>();
-    private final List<Flying> late = new ArrayList<>();
+    private final List<InFlight> network = new ArrayList<>();
+    private final List<InFlight> late = new ArrayList<>();
     private Function<PeerMessage, Fate> fates = _ -> Fate.IN_TIME;
     private long nowNanos;
 
-    ReplicaCluster(int size, Limits limits, Engines engines) {
+    ReplicaCluster(int size, ReplicaLimits limits, Engines engines) {
         this(size, _ -> limits, engines);
     }
 
     /** Members need not have the same limits. */
-    ReplicaCluster(int size, Function<NodeId, Limits> limits, Engines engines) {
+    ReplicaCluster(int size, Function<NodeId, ReplicaLimits> limits, Engines engines) {
         this(GroupId.FIRST, size, limits, engines);
     }
 
-    ReplicaCluster(GroupId group, int size, Function<NodeId, Limits> limits, Engines engines) {
+    ReplicaCluster(
+            GroupId group, int size, Function<NodeId, ReplicaLimits> limits, Engines engines) {
         var ids = new TreeSet<NodeId>();
         for (int i = 1; i <= size; i++) ids.add(new NodeId("n" + i));
         Members first = Members.withoutAddresses(ids, List.of());
@@ -82,16 +86,16 @@ final class ReplicaCluster {
         return new Outbox() {
             @Override
             public void send(GroupId group, NodeId to, PeerMessage message) {
-                var flying = new Flying(from, to, message);
+                var inFlight = new InFlight(from, to, message);
                 switch (fates.apply(message)) {
-                    case IN_TIME -> network.add(flying);
-                    case LATE -> late.add(flying);
+                    case IN_TIME -> network.add(inFlight);
+                    case LATE -> late.add(inFlight);
                     case LOST -> {}
                     case TWICE -> {
-                        network.add(flying);
-                        network.add(flying);
+                        network.add(inFlight);
+                        network.add(inFlight);
                     }
-                    case DAMAGED -> network.add(new Flying(from, to, damaged(message)));
+                    case DAMAGED -> network.add(new InFlight(from, to, corrupted(message)));
                 }
             }
 
@@ -100,7 +104,7 @@ final class ReplicaCluster {
         };
     }
 
-    private static PeerMessage damaged(PeerMessage message) {
+    private static PeerMessage corrupted(PeerMessage message) {
         if (!(message instanceof SnapshotMessage.Chunk chunk)) return message;
         byte[] content = chunk.content().toArray();
         content[content.length / 2] ^= 4;
@@ -120,19 +124,20 @@ final class ReplicaCluster {
     /** One millisecond. */
     void step() {
         nowNanos += STEP_NANOS;
-        List<Flying> arriving = List.copyOf(network);
+        List<InFlight> arriving = List.copyOf(network);
         network.clear();
         network.addAll(late);
         late.clear();
-        for (Flying flying : arriving) {
-            member(flying.to()).post(new Arrival.FromPeer(flying.from(), flying.message()));
+        for (InFlight inFlight : arriving) {
+            member(inFlight.to())
+                    .post(new ReplicaInput.FromPeer(inFlight.from(), inFlight.message()));
         }
         for (ReplicaMember member : members) member.step(nowNanos);
     }
 
     /** Steps until a condition holds; a cluster that does not get there in a minute is stuck. */
-    void runUntil(String what, BooleanSupplier isSo) {
-        for (int steps = 0; !isSo.getAsBoolean(); steps++) {
+    void runUntil(String what, BooleanSupplier condition) {
+        for (int steps = 0; !condition.getAsBoolean(); steps++) {
             if (steps == STEPS_MAX) throw new AssertionError("never: " + what);
             step();
         }
@@ -161,10 +166,10 @@ final class ReplicaCluster {
     }
 
     /** All members meet, and agree on the newest version. */
-    void raiseVersion() {
+    void upgradeVersion() {
         for (ReplicaMember member : members) {
             for (ReplicaMember other : members)
-                member.post(new Arrival.Met(other.id(), 1, ClusterVersion.NEWEST));
+                member.post(new ReplicaInput.PeerConnected(other.id(), 1, ClusterVersion.NEWEST));
         }
         runUntil(
                 "the version",
@@ -176,18 +181,18 @@ final class ReplicaCluster {
     }
 
     /** Submits a write to a member and returns the record of its result. */
-    WriteRecord put(ReplicaMember member, String key, String value) {
+    RecordedWrite put(ReplicaMember member, String key, String value) {
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.utf8(value));
-        var record = new WriteRecord();
-        member.post(new Arrival.Write(CommandCodec.encode(put), record));
+        var record = new RecordedWrite();
+        member.post(new ReplicaInput.Write(CommandCodec.encode(put), record));
         return record;
     }
 
     /** Writes through whoever leads until it is done. */
-    void putSurely(String key, String value) {
-        WriteRecord written = put(leader(), key, value);
-        runUntil("an answer to " + key, written::isAnswered);
-        if (!written.isDone()) putSurely(key, value);
+    void putUntilDone(String key, String value) {
+        RecordedWrite written = put(leader(), key, value);
+        runUntil("an answer to " + key, written::isComplete);
+        if (!written.isDone()) putUntilDone(key, value);
     }
 
     /** Steps until every member that is up has applied as much as the one that has most. */

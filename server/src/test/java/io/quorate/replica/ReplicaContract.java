@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.BudgetShare;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.Share;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Command.Order;
 import io.quorate.core.command.CommandCodec;
@@ -16,8 +16,10 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,50 +34,51 @@ import java.util.TreeMap;
 abstract class ReplicaContract {
 
     /** The engine under test. */
-    abstract Engine engine(NodeId self, Recovered recovered);
+    abstract Engine engine(NodeId self, RecoveredState recovered);
 
     private ReplicaCluster cluster() {
-        return cluster(Limits.defaults());
+        return cluster(ReplicaLimits.defaults());
     }
 
-    ReplicaCluster cluster(Limits limits) {
+    ReplicaCluster cluster(ReplicaLimits limits) {
         return new ReplicaCluster(3, limits, this::engine);
     }
 
     /** The election timeout is 300 ms. */
     @Test
     void aNewGroupElectsItsFirstLeaderWithoutWaitingForATimeout() {
-        var cluster = new ReplicaCluster(new GroupId(2), 3, _ -> Limits.defaults(), this::engine);
+        var cluster =
+                new ReplicaCluster(new GroupId(2), 3, _ -> ReplicaLimits.defaults(), this::engine);
         cluster.run(100);
         assertTrue(cluster.members().stream().anyMatch(each -> each.status().engine().leads()));
     }
 
     @Test
-    void aWriteIsAnsweredOnceAMajorityHasItDurableAndNotBefore() {
+    void aWriteIsAcknowledgedOnlyOnceAMajorityHasItDurable() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         List<ReplicaMember> followers = new ArrayList<>(cluster.members());
         followers.remove(leader);
-        followers.forEach(follower -> follower.stickDisk(true));
+        followers.forEach(follower -> follower.hangDisk(true));
 
-        WriteRecord write = cluster.put(leader, "k", "v");
+        RecordedWrite write = cluster.put(leader, "k", "v");
         cluster.run(100);
-        assertFalse(write.isAnswered(), "the leader's disk alone is no majority");
+        assertFalse(write.isComplete(), "the leader's disk alone is no majority");
 
-        followers.getFirst().stickDisk(false);
-        cluster.runUntil("an answer", write::isAnswered);
+        followers.getFirst().hangDisk(false);
+        cluster.runUntil("an answer", write::isComplete);
         assertEquals(Optional.of(new Outcome.Put(2)), write.outcome());
     }
 
     @Test
-    void aReceiptIsOfAStateThatHasTheWrite() {
+    void aResponseCarriesTheRevisionOfItsWrite() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();
-        WriteRecord first = cluster.put(leader, "k", "v");
-        cluster.runUntil("an answer", first::isAnswered);
-        WriteRecord second = cluster.put(leader, "k", "w");
-        cluster.runUntil("an answer", second::isAnswered);
+        RecordedWrite first = cluster.put(leader, "k", "v");
+        cluster.runUntil("an answer", first::isComplete);
+        RecordedWrite second = cluster.put(leader, "k", "w");
+        cluster.runUntil("an answer", second::isComplete);
         assertEquals(List.of(1L, 2L), List.of(first.revision(), second.revision()));
     }
 
@@ -83,29 +86,29 @@ abstract class ReplicaContract {
     void theLeadersOwnCopyCountsOnlyOnceItIsDurable() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         List<ReplicaMember> followers = new ArrayList<>(cluster.members());
         followers.remove(leader);
-        followers.getFirst().stickDisk(true);
-        leader.stickDisk(true);
+        followers.getFirst().hangDisk(true);
+        leader.hangDisk(true);
 
-        WriteRecord write = cluster.put(leader, "k", "v");
+        RecordedWrite write = cluster.put(leader, "k", "v");
         cluster.run(100);
-        assertFalse(write.isAnswered(), "one follower's disk alone is no majority");
+        assertFalse(write.isComplete(), "one follower's disk alone is no majority");
 
-        leader.stickDisk(false);
-        cluster.runUntil("an answer", write::isAnswered);
+        leader.hangDisk(false);
+        cluster.runUntil("an answer", write::isComplete);
         assertTrue(write.isDone());
     }
 
     @Test
     void acknowledgedWritesSurviveALossOfPowerOfAllNodes() {
         ReplicaCluster cluster = cluster();
-        for (int i = 0; i < 50; i++) cluster.putSurely("k" + i, "v" + i);
+        for (int i = 0; i < 50; i++) cluster.putUntilDone("k" + i, "v" + i);
 
         cluster.members().forEach(ReplicaMember::crash);
         cluster.members().forEach(ReplicaMember::start);
-        cluster.putSurely("after", "all");
+        cluster.putUntilDone("after", "all");
         cluster.settle();
 
         for (ReplicaMember member : cluster.members()) {
@@ -116,13 +119,13 @@ abstract class ReplicaContract {
     @Test
     void whatTheStoreLostIsAppliedAgainExactlyOnce() {
         ReplicaCluster cluster = cluster(flushingAt(2_000));
-        for (int i = 0; i < 200; i++) cluster.putSurely("k", "v" + i);
+        for (int i = 0; i < 200; i++) cluster.putUntilDone("k", "v" + i);
         cluster.settle();
         long revision = cluster.members().getFirst().status().revision();
 
         cluster.members().forEach(ReplicaMember::crash);
         cluster.members().forEach(ReplicaMember::start);
-        cluster.putSurely("k", "last");
+        cluster.putUntilDone("k", "last");
         cluster.settle();
 
         for (ReplicaMember member : cluster.members()) {
@@ -149,9 +152,9 @@ abstract class ReplicaContract {
     void aLinearizableReadSeesEveryWriteAcknowledgedBeforeIt() {
         ReplicaCluster cluster = cluster();
         for (int i = 0; i < 30; i++) {
-            cluster.putSurely("k", "v" + i);
-            ReadRecord read = read(cluster.leader(), Arrival.Level.LINEARIZABLE);
-            cluster.runUntil("an answer", read::isAnswered);
+            cluster.putUntilDone("k", "v" + i);
+            RecordedRead read = read(cluster.leader(), ReplicaInput.ReadLevel.LINEARIZABLE);
+            cluster.runUntil("an answer", read::isComplete);
             assertEquals(Optional.of("v" + i), read.value());
         }
     }
@@ -159,12 +162,12 @@ abstract class ReplicaContract {
     @Test
     void anEventualReadIsServedFromWhatIsHereWithoutAskingAnybody() {
         ReplicaCluster cluster = cluster();
-        cluster.putSurely("k", "v");
+        cluster.putUntilDone("k", "v");
         cluster.settle();
         ReplicaMember alone = cluster.members().getLast();
         cluster.members().stream().filter(other -> other != alone).forEach(ReplicaMember::crash);
 
-        ReadRecord read = read(alone, Arrival.Level.EVENTUAL);
+        RecordedRead read = read(alone, ReplicaInput.ReadLevel.EVENTUAL);
         cluster.step();
         assertEquals(Optional.of("v"), read.value());
     }
@@ -173,88 +176,88 @@ abstract class ReplicaContract {
     void aStalledStoreHoldsUpNoHeartbeatAndLosesNothing() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
+        cluster.putUntilDone("warm", "up");
         long term = leader.status().engine().round();
         leader.stallStore(true);
 
-        WriteRecord write = cluster.put(leader, "k", "v");
+        RecordedWrite write = cluster.put(leader, "k", "v");
         cluster.run(3_000);
-        assertFalse(write.isAnswered(), "it is committed, and not applied");
+        assertFalse(write.isComplete(), "it is committed, and not applied");
         assertEquals(leader, cluster.leader());
         assertEquals(term, leader.status().engine().round());
 
         leader.stallStore(false);
-        cluster.runUntil("an answer", write::isAnswered);
+        cluster.runUntil("an answer", write::isComplete);
         assertTrue(write.isDone());
         assertEquals(Optional.of("v"), leader.get("k"));
     }
 
     @Test
-    void theOnlyMemberServesReadsWhileItsStoreTakesNothing() {
-        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
-        ReadRecord read = readBehindAStalledWrite(cluster);
+    void theOnlyMemberServesReadsWhileItsStoreIsStalled() {
+        ReplicaCluster cluster = new ReplicaCluster(1, ReplicaLimits.defaults(), this::engine);
+        RecordedRead read = readBehindAStalledWrite(cluster);
         assertEquals(Optional.of("old"), read.value());
     }
 
     /** A follower has applied the write, and may have served it. */
     @Test
     void aLeaderOfOthersServesNoReadBeforeItsStoreHasAllThatIsCommitted() {
-        assertFalse(readBehindAStalledWrite(cluster()).isAnswered());
+        assertFalse(readBehindAStalledWrite(cluster()).isComplete());
     }
 
     @Test
     void theOnlyMemberServesNoReadBeforeItHasReplayedWhatItAcknowledged() {
-        ReplicaCluster cluster = new ReplicaCluster(1, Limits.defaults(), this::engine);
+        ReplicaCluster cluster = new ReplicaCluster(1, ReplicaLimits.defaults(), this::engine);
         ReplicaMember only = cluster.leader();
-        cluster.putSurely("k", "old");
+        cluster.putUntilDone("k", "old");
         only.flushStore();
-        cluster.putSurely("k", "new");
+        cluster.putUntilDone("k", "new");
         only.crash();
         only.start();
         only.stallStore(true);
-        ReadRecord read = read(cluster.leader(), Arrival.Level.LINEARIZABLE);
+        RecordedRead read = read(cluster.leader(), ReplicaInput.ReadLevel.LINEARIZABLE);
         cluster.run(100);
-        assertFalse(read.isAnswered());
+        assertFalse(read.isComplete());
     }
 
-    private static ReadRecord readBehindAStalledWrite(ReplicaCluster cluster) {
+    private static RecordedRead readBehindAStalledWrite(ReplicaCluster cluster) {
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("k", "old");
+        cluster.putUntilDone("k", "old");
         cluster.run(100);
         leader.stallStore(true);
         cluster.put(leader, "k", "new");
         cluster.run(100);
-        ReadRecord read = read(leader, Arrival.Level.LINEARIZABLE);
+        RecordedRead read = read(leader, ReplicaInput.ReadLevel.LINEARIZABLE);
         cluster.run(100);
         return read;
     }
 
     @Test
-    void aJournalWithoutRoomRefusesWritesAndServesReads() {
+    void aFullJournalRefusesWritesAndServesReads() {
         ReplicaCluster cluster = cluster();
-        cluster.putSurely("k", "v");
+        cluster.putUntilDone("k", "v");
         ReplicaMember leader = cluster.leader();
-        leader.post(new Arrival.JournalRoom(false));
+        leader.post(new ReplicaInput.JournalSpace(false));
 
-        WriteRecord refused = cluster.put(leader, "k", "w");
-        ReadRecord read = read(leader, Arrival.Level.LINEARIZABLE);
-        cluster.runUntil("answers", () -> refused.isAnswered() && read.isAnswered());
+        RecordedWrite refused = cluster.put(leader, "k", "w");
+        RecordedRead read = read(leader, ReplicaInput.ReadLevel.LINEARIZABLE);
+        cluster.runUntil("answers", () -> refused.isComplete() && read.isComplete());
         assertEquals(Optional.of(new Failure.NoSpace()), refused.failure());
         assertEquals(Optional.of("v"), read.value());
 
-        leader.post(new Arrival.JournalRoom(true));
-        WriteRecord taken = cluster.put(leader, "k", "w");
-        cluster.runUntil("an answer", taken::isAnswered);
+        leader.post(new ReplicaInput.JournalSpace(true));
+        RecordedWrite taken = cluster.put(leader, "k", "w");
+        cluster.runUntil("an answer", taken::isComplete);
         assertTrue(taken.isDone());
     }
 
     /** etcd-io/etcd#7986. */
     @Test
-    void aFullDiskTakesWhatFreesSpaceAndKeepsItsLastRoomForCompactions() {
+    void aFullDiskAcceptsWhatFreesSpaceAndReservesTheRestForCompactions() {
         ReplicaCluster cluster = cluster();
-        for (String key : List.of("a", "b", "c")) cluster.putSurely(key, "v");
+        for (String key : List.of("a", "b", "c")) cluster.putUntilDone(key, "v");
         ReplicaMember leader = cluster.leader();
-        leader.post(new Arrival.JournalRoom(false));
+        leader.post(new ReplicaInput.JournalSpace(false));
         var noSpace = Optional.of(new Failure.NoSpace());
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("a"), Bytes.EMPTY);
 
@@ -281,27 +284,29 @@ abstract class ReplicaContract {
     @Test
     void aFullDiskTakesOnlyAFewDeletesAtOnce() {
         ReplicaCluster cluster = cluster();
-        cluster.putSurely("k", "v");
-        cluster.leader().post(new Arrival.JournalRoom(false));
+        cluster.putUntilDone("k", "v");
+        cluster.leader().post(new ReplicaInput.JournalSpace(false));
         cluster.leader().liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
-        List<WriteRecord> deletes = new ArrayList<>();
+        List<RecordedWrite> deletes = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            deletes.add(new WriteRecord());
+            deletes.add(new RecordedWrite());
             cluster.leader()
-                    .post(new Arrival.Write(CommandCodec.encode(delete("k")), deletes.getLast()));
+                    .post(
+                            new ReplicaInput.Write(
+                                    CommandCodec.encode(delete("k")), deletes.getLast()));
         }
-        cluster.runUntil("answers", () -> deletes.stream().allMatch(WriteRecord::isAnswered));
+        cluster.runUntil("answers", () -> deletes.stream().allMatch(RecordedWrite::isComplete));
         assertEquals(
-                ReservePolicy.DELETES_IN_FLIGHT_MAX,
-                deletes.stream().filter(WriteRecord::isDone).count());
+                FullDiskPolicy.DELETES_IN_FLIGHT_MAX,
+                deletes.stream().filter(RecordedWrite::isDone).count());
     }
 
     @Test
     void leasesAndClientsOfAllGroupsShareOneLimit() {
         ReplicaCluster cluster = cluster();
-        cluster.putSurely("k", "v");
-        Share others = cluster.leader().neighbour().leases();
-        others.hold(others.room() - 1);
+        cluster.putUntilDone("k", "v");
+        BudgetShare others = cluster.leader().neighbour().leases();
+        others.hold(others.capacity() - 1);
         var grant = new Command.GrantLease(0, 1L << 40);
         assertTrue(write(cluster, grant).isDone());
         var timed =
@@ -317,7 +322,7 @@ abstract class ReplicaContract {
                     Optional.of(new Failure.Overloaded("leases and clients of all groups")),
                     write(cluster, more).failure());
         }
-        assertTrue(write(cluster, new Command.KeepLease(1)).isDone());
+        assertTrue(write(cluster, new Command.KeepAliveLease(1)).isDone());
         others.hold(0);
         assertTrue(write(cluster, grant).isDone());
     }
@@ -330,39 +335,39 @@ abstract class ReplicaContract {
         return new Command.Txn(List.of(), List.of(only), List.of());
     }
 
-    private static WriteRecord write(ReplicaCluster cluster, Command command) {
-        var write = new WriteRecord();
-        cluster.leader().post(new Arrival.Write(CommandCodec.encode(command), write));
-        cluster.runUntil("an answer", write::isAnswered);
+    private static RecordedWrite write(ReplicaCluster cluster, Command command) {
+        var write = new RecordedWrite();
+        cluster.leader().post(new ReplicaInput.Write(CommandCodec.encode(command), write));
+        cluster.runUntil("an answer", write::isComplete);
         return write;
     }
 
     @Test
-    void whoWritesToAFollowerIsToldWhoLeads() {
+    void aWriteToAFollowerFailsAndNamesTheLeader() {
         ReplicaCluster cluster = cluster();
-        cluster.putSurely("k", "v");
+        cluster.putUntilDone("k", "v");
         cluster.settle();
         ReplicaMember leader = cluster.leader();
         ReplicaMember follower =
                 cluster.members().stream().filter(other -> other != leader).findFirst().get();
 
-        WriteRecord write = cluster.put(follower, "k", "w");
+        RecordedWrite write = cluster.put(follower, "k", "w");
         cluster.step();
         assertEquals(Optional.of(new Failure.NotLeader(Optional.of(leader.id()))), write.failure());
     }
 
     @Test
-    void aStoppingReplicaAnswersEveryoneWhoWaits() {
+    void aStoppingReplicaCompletesAllWaitingRequests() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();
-        cluster.putSurely("warm", "up");
-        cluster.members().forEach(member -> member.stickDisk(true));
-        WriteRecord inTheLog = cluster.put(leader, "k", "v");
+        cluster.putUntilDone("warm", "up");
+        cluster.members().forEach(member -> member.hangDisk(true));
+        RecordedWrite inTheLog = cluster.put(leader, "k", "v");
         cluster.run(5);
 
-        leader.post(new Arrival.Stop());
-        WriteRecord late = cluster.put(leader, "k", "w");
-        ReadRecord read = read(leader, Arrival.Level.LINEARIZABLE);
+        leader.post(new ReplicaInput.Stop());
+        RecordedWrite late = cluster.put(leader, "k", "w");
+        RecordedRead read = read(leader, ReplicaInput.ReadLevel.LINEARIZABLE);
         cluster.step();
 
         assertTrue(inTheLog.failure().get() instanceof Failure.OutcomeUnknown);
@@ -384,7 +389,7 @@ abstract class ReplicaContract {
                     victim.start();
                 }
                 String key = "k" + round;
-                cluster.putSurely(key, "v" + round);
+                cluster.putUntilDone(key, "v" + round);
                 acknowledged.put(key, "v" + round);
             }
             cluster.settle();
@@ -399,15 +404,15 @@ abstract class ReplicaContract {
         }
     }
 
-    static ReadRecord read(ReplicaMember member, Arrival.Level level) {
-        var read = new ReadRecord("k");
-        member.post(new Arrival.Read(level, read));
+    static RecordedRead read(ReplicaMember member, ReplicaInput.ReadLevel level) {
+        var read = new RecordedRead("k");
+        member.post(new ReplicaInput.Read(level, read));
         return read;
     }
 
-    static Limits flushingAt(long bytes) {
-        Limits usual = Limits.defaults();
-        return new Limits(
+    static ReplicaLimits flushingAt(long bytes) {
+        ReplicaLimits usual = ReplicaLimits.defaults();
+        return new ReplicaLimits(
                 usual.requestsMax(),
                 usual.applyEntriesMax(),
                 usual.applyBytesMax(),

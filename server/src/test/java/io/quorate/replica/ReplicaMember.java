@@ -9,26 +9,33 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.digest.DigestEvent;
-import io.quorate.replica.journal.Append;
+import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.Journal;
-import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
-import io.quorate.replica.journal.JournalNewer;
+import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.journal.MemoryDisk;
-import io.quorate.replica.snapshot.MemoryStates;
-import io.quorate.replica.snapshot.ShelfSteps;
-import io.quorate.replica.snapshot.SnapshotAnswer;
 import io.quorate.replica.snapshot.SnapshotEvent;
-import io.quorate.replica.snapshot.StateShelf;
-import io.quorate.replica.snapshot.Stores;
+import io.quorate.replica.snapshot.SnapshotResult;
+import io.quorate.replica.storage.ManualTaskRunner;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateWorker;
+import io.quorate.replica.storage.StoreFactory;
+import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
-import io.quorate.replica.watch.WatchSteps;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,23 +47,23 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** One replica with its disk, which outlives it. */
-final class ReplicaMember implements Durability, Observer {
+final class ReplicaMember implements JournalPort, ReplicaObserver {
 
     private static final JournalLimits JOURNAL = new JournalLimits(256 << 10, 16 << 10);
 
     private final NodeId id;
     private final GroupId group;
-    private final Limits limits;
-    private final Function<Recovered, Engine> engines;
+    private final ReplicaLimits limits;
+    private final Function<RecoveredState, Engine> engines;
     private final Members first;
     private final Outbox outbox;
     private final MemoryDisk disk = new MemoryDisk(1);
     private final MemoryStates states = new MemoryStates(1);
     private Optional<Store> another = Optional.empty();
 
-    private final ArrayDeque<Arrival> mailbox = new ArrayDeque<>();
+    private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final List<Effect.Persist> persists = new ArrayList<>();
-    private Rates rates;
+    private NodeQuotas quotas;
     private Journal journal;
     private KeyValueMachine state;
     private Replica replica;
@@ -68,11 +75,11 @@ final class ReplicaMember implements Durability, Observer {
     private int ticks;
     private int verdicts;
     private boolean isUp;
-    private boolean isDiskStuck;
-    private boolean isCondemned;
+    private boolean isDiskHung;
+    private boolean isQuarantined;
     private boolean hasBeenReplaced;
-    private StateShelf shelf;
-    private ShelfSteps steps;
+    private StateDirectories directories;
+    private ManualTaskRunner steps;
     private boolean areInstallsHeld;
     private final List<SnapshotEvent> snapshotEvents = new ArrayList<>();
     private long releasedIndex;
@@ -80,8 +87,8 @@ final class ReplicaMember implements Durability, Observer {
     ReplicaMember(
             NodeId id,
             GroupId group,
-            Limits limits,
-            Function<Recovered, Engine> engines,
+            ReplicaLimits limits,
+            Function<RecoveredState, Engine> engines,
             Members first,
             Outbox outbox) {
         this.id = id;
@@ -94,30 +101,30 @@ final class ReplicaMember implements Durability, Observer {
     }
 
     void start() {
-        isCondemned = false;
+        isQuarantined = false;
         try {
             journal = Journal.open(disk, JOURNAL);
-            shelf = StateShelf.open(states, stores());
-            steps = new ShelfSteps();
-            var work = new StateWork(shelf, steps, this::answered);
-            state = new KeyValueMachine(shelf.live());
-            Recovered recovered =
+            directories = StateDirectories.open(states, stores());
+            steps = new ManualTaskRunner();
+            var work = new StateWorker(directories, steps, this::deliver);
+            state = new KeyValueMachine(directories.live());
+            RecoveredState recovered =
                     journal.recovered(group, state.applied())
                             .withMembers(state.members().orElse(first));
-            rates = Rates.of(limits, 256);
-            watches = new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
+            quotas = NodeQuotas.of(limits, 256);
+            watches = new WatchHub(state, new ManualWatchPorts(), WatchLimits.defaults());
             var ports = new ReplicaPorts(this, outbox, work, work, work, work, this, watches);
             Engine engine = engines.apply(recovered);
-            replica = new Replica(id, group, engine, state, ports, limits, rates);
+            replica = new Replica(id, group, engine, state, ports, limits, quotas);
             isUp = true;
-        } catch (IOException | JournalDamaged | JournalNewer e) {
+        } catch (IOException | JournalCorruptException | JournalVersionException e) {
             throw new AssertionError(id + " does not start", e);
         }
     }
 
     /** The shares of another group on this node. */
-    Rates neighbour() {
-        return rates.another();
+    NodeQuotas neighbour() {
+        return quotas.another();
     }
 
     WatchHub watches() {
@@ -131,17 +138,17 @@ final class ReplicaMember implements Durability, Observer {
         start();
     }
 
-    private Stores stores() {
+    private StoreFactory stores() {
         if (another.isEmpty()) return states;
-        return new Stores() {
+        return new StoreFactory() {
             @Override
             public Store open(String directory) {
                 return another.get();
             }
 
             @Override
-            public Store openToRead(String directory) throws IOException {
-                return states.openToRead(directory);
+            public Store openReadOnly(String directory) throws IOException {
+                return states.openReadOnly(directory);
             }
 
             @Override
@@ -150,12 +157,12 @@ final class ReplicaMember implements Durability, Observer {
             }
 
             @Override
-            public boolean isFinal(String file) {
-                return states.isFinal(file);
+            public boolean isImmutable(String file) {
+                return states.isImmutable(file);
             }
 
             @Override
-            public Optional<String> whyDamaged(Store store) {
+            public Optional<String> whyCorrupt(Store store) {
                 return Optional.empty();
             }
         };
@@ -166,8 +173,8 @@ final class ReplicaMember implements Durability, Observer {
         isUp = false;
         mailbox.clear();
         persists.clear();
-        disk.losePower(MemoryDisk.Kept.NOTHING);
-        states.losePower(MemoryDisk.Kept.NOTHING);
+        disk.losePower(MemoryDisk.Surviving.NOTHING);
+        states.losePower(MemoryDisk.Surviving.NOTHING);
     }
 
     /** The process ends, and what it wrote is still in the page cache. */
@@ -175,18 +182,18 @@ final class ReplicaMember implements Durability, Observer {
         isUp = false;
         mailbox.clear();
         persists.clear();
-        disk.losePower(MemoryDisk.Kept.EVERYTHING);
-        states.losePower(MemoryDisk.Kept.EVERYTHING);
+        disk.losePower(MemoryDisk.Surviving.EVERYTHING);
+        states.losePower(MemoryDisk.Surviving.EVERYTHING);
     }
 
     /** Corrupts a byte in the middle of the data in its journal's first segment. */
-    void loseRecord() {
+    void corruptRecord() {
         try {
             String segment = disk.list().getFirst().name();
-            byte[] bytes = disk.platter(segment);
+            byte[] bytes = disk.rawBytes(segment);
             int end = bytes.length;
             while (bytes[end - 1] == 0) end--;
-            disk.damage(segment, end / 2, new byte[] {(byte) (bytes[end / 2] ^ 0x55)});
+            disk.corrupt(segment, end / 2, new byte[] {(byte) (bytes[end / 2] ^ 0x55)});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -194,10 +201,10 @@ final class ReplicaMember implements Durability, Observer {
 
     void step(long nowNanos) {
         if (!isUp) return;
-        if (!isDiskStuck) sync();
+        if (!isDiskHung) sync();
         steps.run();
         if (ticked != replica || nowNanos - replica.wakeNanos() >= 0) {
-            mailbox.add(new Arrival.Tick());
+            mailbox.add(new ReplicaInput.Tick());
             ticks++;
         }
         ticked = replica;
@@ -216,9 +223,9 @@ final class ReplicaMember implements Durability, Observer {
     /** Everything that waits goes to the disk as one batch. */
     private void sync() {
         if (persists.isEmpty()) return;
-        List<Append> appends = new ArrayList<>();
+        List<GroupAppend> appends = new ArrayList<>();
         for (Effect.Persist persist : persists) {
-            appends.add(new Append(group, persist.records()));
+            appends.add(new GroupAppend(group, persist.records()));
         }
         long ticket = persists.getLast().ticket();
         persists.clear();
@@ -227,16 +234,16 @@ final class ReplicaMember implements Durability, Observer {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        mailbox.add(new Arrival.Persisted(ticket));
+        mailbox.add(new ReplicaInput.Persisted(ticket));
     }
 
     /** Refuses a request as if the limit of requests in flight were reached. */
-    void refuse(Arrival.Request request) {
+    void refuse(ReplicaInput.Request request) {
         replica.refuse(request);
     }
 
-    void post(Arrival arrival) {
-        if (isUp) mailbox.add(arrival);
+    void post(ReplicaInput input) {
+        if (isUp) mailbox.add(input);
     }
 
     Optional<String> get(String key) {
@@ -245,24 +252,24 @@ final class ReplicaMember implements Durability, Observer {
                 .map(value -> new String(value.toArray(), StandardCharsets.UTF_8));
     }
 
-    void stickDisk(boolean isStuck) {
-        isDiskStuck = isStuck;
+    void hangDisk(boolean isStuck) {
+        isDiskHung = isStuck;
     }
 
     void flushStore() {
-        ((MemoryStore) shelf.live()).flush();
+        ((MemoryStore) directories.live()).flush();
     }
 
     void stallStore(boolean isStalled) {
-        ((MemoryStore) shelf.live()).stall(isStalled);
+        ((MemoryStore) directories.live()).stall(isStalled);
     }
 
-    private void answered(Arrival arrival) {
-        mailbox.add(arrival);
-        boolean isWhole =
-                arrival instanceof Arrival.FromShelf(SnapshotAnswer answer)
-                        && answer instanceof SnapshotAnswer.Finished;
-        if (isWhole && areInstallsHeld) steps.stick();
+    private void deliver(ReplicaInput input) {
+        mailbox.add(input);
+        boolean isComplete =
+                input instanceof ReplicaInput.FromSnapshotStore(SnapshotResult response)
+                        && response instanceof SnapshotResult.Finished;
+        if (isComplete && areInstallsHeld) steps.pause();
     }
 
     /** Pauses the disk work as soon as a received snapshot is complete. */
@@ -271,12 +278,12 @@ final class ReplicaMember implements Durability, Observer {
     }
 
     boolean isInstallHeld() {
-        return steps.isStuck();
+        return steps.isPaused();
     }
 
-    void letInstallsGo() {
+    void releaseInstalls() {
         areInstallsHeld = false;
-        steps.goOn();
+        steps.resume();
     }
 
     NodeId id() {
@@ -312,10 +319,10 @@ final class ReplicaMember implements Durability, Observer {
     public void fetch(GroupId group, Effect.FetchEntries fetch) {
         try {
             mailbox.add(
-                    new Arrival.Fetched(
+                    new ReplicaInput.Fetched(
                             fetch.ticket(),
                             journal.read(group, fetch.from(), fetch.to(), fetch.bytesMax())));
-        } catch (IOException | JournalDamaged e) {
+        } catch (IOException | JournalCorruptException e) {
             throw new AssertionError(e);
         }
     }
@@ -343,10 +350,10 @@ final class ReplicaMember implements Durability, Observer {
     @Override
     public void digest(DigestEvent event) {
         switch (event) {
-            case DigestEvent.Condemned _ -> isCondemned = true;
-            case DigestEvent.Acquitted _ -> isCondemned = false;
+            case DigestEvent.Quarantined _ -> isQuarantined = true;
+            case DigestEvent.Cleared _ -> isQuarantined = false;
             case DigestEvent.Replaced _ -> {
-                isCondemned = false;
+                isQuarantined = false;
                 hasBeenReplaced = true;
             }
             case DigestEvent.Compared _ -> verdicts++;
@@ -355,7 +362,7 @@ final class ReplicaMember implements Durability, Observer {
     }
 
     boolean isDivided() {
-        return replica.isDivided();
+        return replica.isDiverged();
     }
 
     int clusterVersion() {
@@ -363,8 +370,8 @@ final class ReplicaMember implements Durability, Observer {
     }
 
     /** Whether it knows that its state is corrupt. */
-    boolean isCondemned() {
-        return isCondemned;
+    boolean isQuarantined() {
+        return isQuarantined;
     }
 
     /** Whether such a state was replaced. */
@@ -374,7 +381,7 @@ final class ReplicaMember implements Durability, Observer {
 
     /** The store that is in use. */
     MemoryStore liveStore() {
-        return (MemoryStore) shelf.live();
+        return (MemoryStore) directories.live();
     }
 
     MemoryStates states() {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.raft.RaftEngine;
 import io.quorate.replica.snapshot.SnapshotEvent;
@@ -25,7 +25,7 @@ class SnapshotReplicaTest {
 
     private static final long TAIL_BYTES = 20_000;
 
-    private static Engine engine(NodeId self, Recovered recovered) {
+    private static Engine engine(NodeId self, RecoveredState recovered) {
         var random = new SplittableRandom(self.hashCode());
         RaftConfig.Bounds usual = RaftConfig.defaults().bounds();
         // Little is kept in memory, so that who lags is served from the journal.
@@ -59,14 +59,14 @@ class SnapshotReplicaTest {
     }
 
     static ReplicaCluster cluster(long bytesPerSecond) {
-        Limits limits = ReplicaContract.flushingAt(5_000);
+        ReplicaLimits limits = ReplicaContract.flushingAt(5_000);
         return new ReplicaCluster(
                 3, limits.with(TAIL_BYTES, snapshots(bytesPerSecond)), SnapshotReplicaTest::engine);
     }
 
     /** A follower stops; the others write until their journals leave it behind. */
     static ReplicaMember leaveBehind(ReplicaCluster cluster) {
-        cluster.putSurely("first", "of all");
+        cluster.putUntilDone("first", "of all");
         cluster.settle();
         ReplicaMember gone = follower(cluster);
         gone.crash();
@@ -90,7 +90,7 @@ class SnapshotReplicaTest {
             cluster.put(cluster.leader(), prefix + i, "v".repeat(100));
             if (i % 20 == 19) cluster.step();
         }
-        cluster.putSurely(prefix, "last");
+        cluster.putUntilDone(prefix, "last");
     }
 
     static long installed(ReplicaMember member) {
@@ -114,7 +114,7 @@ class SnapshotReplicaTest {
         ReplicaCluster cluster = cluster(10_000_000);
         ReplicaMember late = leaveBehind(cluster);
         late.start();
-        cluster.putSurely("then", "on");
+        cluster.putUntilDone("then", "on");
         assertEqualStates(cluster, "first", "a0", "a599", "a", "then");
         assertEquals(1, installed(late));
         cluster.run(5);
@@ -129,7 +129,7 @@ class SnapshotReplicaTest {
         late.start();
         int written = 0;
         while (installed(late) == 0) {
-            cluster.putSurely("b" + written, "v".repeat(100));
+            cluster.putUntilDone("b" + written, "v".repeat(100));
             written++;
             assertTrue(written < 5_000, "it is never installed");
         }
@@ -157,7 +157,7 @@ class SnapshotReplicaTest {
 
     /** Pitfall 70: data received before a restart is not requested again. */
     @Test
-    void aTransferGoesOnAfterARestartOfTheReceiver() {
+    void aTransferResumesAfterARestartOfTheReceiver() {
         ReplicaCluster cluster = cluster(20_000);
         ReplicaMember late = leaveBehind(cluster);
         late.start();
@@ -189,22 +189,23 @@ class SnapshotReplicaTest {
         cluster.run(1_000);
         ReplicaMember first = cluster.leader();
         first.crash();
-        // The receiver forms no majority with the other member until it has the state, so it only waits.
+        // The receiver forms no majority with the other member until it has the state, so it only
+        // waits.
         cluster.run(2_000);
         first.start();
         cluster.runUntil("an install", () -> installed(late) > 0);
-        cluster.putSurely("then", "on");
+        cluster.putUntilDone("then", "on");
         assertEqualStates(cluster, "first", "a599", "then");
     }
 
     /**
-     * Pitfall 68: while it is installed, another leader's longer journal may bring entries that
-     * go beyond it. They wait, since the state that they would be applied to is on its way out.
+     * Pitfall 68: while it is installed, another leader's longer journal may bring entries that go
+     * beyond it. They wait, since the state that they would be applied to is on its way out.
      */
     @Test
-    void nothingIsAppliedWhileASnapshotTakesTheStatesPlace() {
+    void nothingIsAppliedWhileASnapshotIsInstalled() {
         var keeper = new NodeId("n1");
-        Limits usual = ReplicaContract.flushingAt(5_000);
+        ReplicaLimits usual = ReplicaContract.flushingAt(5_000);
         var cluster =
                 new ReplicaCluster(
                         3,
@@ -236,17 +237,17 @@ class SnapshotReplicaTest {
         cluster.runUntil("all", () -> late.status().engine().commitIndex() >= last);
         assertEquals(appliedBefore, late.status().appliedIndex());
 
-        late.letInstallsGo();
+        late.releaseInstalls();
         cluster.runUntil("an install", () -> installed(late) > 0);
         shortTail.start();
         assertEqualStates(cluster, "first", "a0", "a599", "b0", "b");
     }
 
     private static void letAnotherLeadThan(ReplicaMember member, ReplicaCluster cluster) {
-        cluster.putSurely("first", "of all");
+        cluster.putUntilDone("first", "of all");
         while (leads(member)) {
             member.crash();
-            cluster.putSurely("first", "of all");
+            cluster.putUntilDone("first", "of all");
             member.start();
         }
         cluster.settle();
@@ -258,7 +259,7 @@ class SnapshotReplicaTest {
 
     /** The messages of a transfer may be lost, doubled and come in any order. */
     @Test
-    void aTransferLivesWithALossyNetwork() {
+    void aTransferSurvivesALossyNetwork() {
         for (long seed = 0; seed < 8; seed++) {
             var random = new SplittableRandom(seed);
             ReplicaCluster cluster = cluster(10_000_000);
@@ -281,7 +282,7 @@ class SnapshotReplicaTest {
 
     /** A flipped bit on the way, behind the connection's own checksums. */
     @Test
-    void aDamagedChunkIsNotBelieved() {
+    void aCorruptChunkIsRejected() {
         ReplicaCluster cluster = cluster(10_000_000);
         ReplicaMember late = leaveBehind(cluster);
         int[] chunks = {0};
@@ -312,13 +313,13 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void aLeaderWithoutRoomForASnapshotServesOn() {
+    void aLeaderWithoutSpaceForASnapshotKeepsServing() {
         ReplicaCluster cluster = cluster(10_000_000);
         ReplicaMember late = leaveBehind(cluster);
         cluster.leader().states().fill(true);
         late.start();
         cluster.run(3_000);
-        cluster.putSurely("then", "on");
+        cluster.putUntilDone("then", "on");
         assertEquals(0, installed(late));
         cluster.leader().states().fill(false);
         cluster.runUntil("an install", () -> installed(late) > 0);
@@ -339,7 +340,7 @@ class SnapshotReplicaTest {
         }
         cluster.members().forEach(ReplicaMember::crash);
         cluster.members().forEach(ReplicaMember::start);
-        cluster.putSurely("after", "all");
+        cluster.putUntilDone("after", "all");
         assertEqualStates(cluster, "r0-", "r1-", "r2-", "r3-", "r4-", "r5-", "r0-499", "after");
         assertFalse(
                 cluster.members().stream().allMatch(member -> installed(member) == 0),

@@ -26,20 +26,20 @@ final class StalledRocksTest {
             ReplicaCluster cluster = clusterOfRaft();
             ReplicaMember leader = cluster.members().getFirst();
             leader.startOn(store);
-            cluster.putSurely("warm", "up");
+            cluster.putUntilDone("warm", "up");
             cluster.runUntil("the one on RocksDB leads", () -> leads(cluster, leader));
-            cluster.putSurely("not", "flushed");
+            cluster.putUntilDone("not", "flushed");
 
             long term = leader.status().engine().round();
             RocksStalls.stall(store);
-            WriteRecord write = cluster.put(leader, "k", "v");
+            RecordedWrite write = cluster.put(leader, "k", "v");
             cluster.run(3_000);
-            assertFalse(write.isAnswered(), "it is committed, and not applied");
+            assertFalse(write.isComplete(), "it is committed, and not applied");
             assertEquals(term, leader.status().engine().round(), "nobody campaigned");
             assertTrue(leads(cluster, leader));
 
             RocksStalls.unstall(store);
-            cluster.runUntil("an answer", write::isAnswered);
+            cluster.runUntil("an answer", write::isComplete);
             assertTrue(write.isDone());
             assertEquals(Optional.of("v"), leader.get("k"));
         }
@@ -58,7 +58,7 @@ final class StalledRocksTest {
     private static ReplicaCluster clusterOfRaft() {
         return new ReplicaCluster(
                 3,
-                Limits.defaults(),
+                ReplicaLimits.defaults(),
                 (self, recovered) ->
                         new RaftEngine(
                                 RaftConfig.defaults(),

@@ -19,12 +19,12 @@ final class QuickSimulationTest {
     void everySeedKeepsEveryPromise(EngineKind engine) {
         assertEquals(
                 List.of(),
-                Campaign.run(engine, 1, SEEDS, 1).failures().stream()
+                CampaignRunner.run(engine, 1, SEEDS, 1).failures().stream()
                         .map(
                                 failed ->
                                         failed.getMessage()
                                                 + "; "
-                                                + Replay.command(engine, failed.seed()))
+                                                + SeedReplay.command(engine, failed.seed()))
                         .toList());
     }
 }

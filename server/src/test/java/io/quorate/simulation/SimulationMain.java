@@ -1,6 +1,7 @@
 package io.quorate.simulation;
 
 import io.quorate.core.engine.EngineKind;
+import io.quorate.simulation.world.CoverageCounts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +36,10 @@ public final class SimulationMain {
     /** Exits with 1 if a seed failed or a situation was not met. */
     public static void main(String[] files) throws IOException {
         if (files.length > 0) {
-            var sum = new Counts();
+            var sum = new CoverageCounts();
             for (String file : files) {
-                for (String line : Files.readAllLines(Path.of(file))) sum.add(Counts.parse(line));
+                for (String line : Files.readAllLines(Path.of(file)))
+                    sum.add(CoverageCounts.parse(line));
             }
             System.out.print(sum.report());
         } else if (!isGood()) {
@@ -57,7 +59,7 @@ public final class SimulationMain {
 
     private static boolean runOne(EngineKind engine, long seed) throws IOException {
         Optional<String> failure =
-                Replay.of(
+                SeedReplay.of(
                         engine,
                         seed,
                         Optional.ofNullable(System.getProperty("sim.log")).map(Path::of));
@@ -72,20 +74,21 @@ public final class SimulationMain {
         int processors = Runtime.getRuntime().availableProcessors();
         int threads = Integer.getInteger("sim.threads", processors);
         long began = System.nanoTime();
-        Campaign.Result result = Campaign.run(engine, first, stride, seeds, threads);
+        CampaignRunner.Result result = CampaignRunner.run(engine, first, stride, seeds, threads);
         long seconds = (System.nanoTime() - began) / 1_000_000_000;
         System.out.printf(
                 "seeds %d to %d in %d s%n", first, first + (seeds - 1L) * stride, seconds);
         System.out.print(result.counts().report());
         write(result);
-        for (SeedFailed failed : result.failures()) {
+        for (SeedFailure failed : result.failures()) {
             System.out.println(failed.getMessage());
-            System.out.println("  replay it with: " + Replay.command(engine, failed.seed()));
+            System.out.println("  replay it with: " + SeedReplay.command(engine, failed.seed()));
         }
         if (!result.failures().isEmpty()) {
             long firstFailed = result.failures().getFirst().seed();
             System.out.print(
-                    Replay.of(engine, firstFailed, Optional.empty()).orElse("it does not repeat"));
+                    SeedReplay.of(engine, firstFailed, Optional.empty())
+                            .orElse("it does not repeat"));
         }
         boolean metAll =
                 seeds < SEEDS_FOR_EVERY_SITUATION
@@ -95,7 +98,7 @@ public final class SimulationMain {
         return result.failures().isEmpty() && metAll;
     }
 
-    private static void write(Campaign.Result result) throws IOException {
+    private static void write(CampaignRunner.Result result) throws IOException {
         System.out.println("counts: " + result.counts().line());
         String results = System.getProperty("sim.results");
         if (results != null) {
@@ -107,7 +110,7 @@ public final class SimulationMain {
         }
         String hashes = System.getProperty("sim.hashes");
         if (hashes != null) {
-            Files.writeString(Path.of(hashes), Campaign.text(result.hashes()));
+            Files.writeString(Path.of(hashes), CampaignRunner.text(result.hashes()));
         }
     }
 }

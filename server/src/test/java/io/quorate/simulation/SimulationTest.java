@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineKind;
+import io.quorate.simulation.world.CoverageCounts;
+import io.quorate.simulation.world.Situation;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,33 +46,35 @@ final class SimulationTest {
         System.out.printf("simulation: seeds from %d%n", first);
         Path hashes = directory.resolve("hashes");
         Process other = inAnotherProcess(first, hashes);
-        Campaign.Result result = Campaign.run(engine, first, SEEDS, THREADS);
+        CampaignRunner.Result result = CampaignRunner.run(engine, first, SEEDS, THREADS);
         int otherExit = other.waitFor();
         System.out.print(result.counts().report());
-        for (SeedFailed failed : result.failures()) {
-            System.out.println(failed.getMessage() + "; " + Replay.command(engine, failed.seed()));
+        for (SeedFailure failed : result.failures()) {
+            System.out.println(
+                    failed.getMessage() + "; " + SeedReplay.command(engine, failed.seed()));
         }
         if (!result.failures().isEmpty()) {
             long seed = result.failures().getFirst().seed();
             System.out.print(
-                    Replay.of(engine, seed, Optional.empty()).orElse("it does not repeat"));
+                    SeedReplay.of(engine, seed, Optional.empty()).orElse("it does not repeat"));
         }
         assertEquals(List.of(), result.failures());
         assertEquals(0, otherExit, Files.readString(directory.resolve("output")));
         assertEquals(
-                Campaign.text(result.hashes().subList(0, REPEATED_SEEDS)),
+                CampaignRunner.text(result.hashes().subList(0, REPEATED_SEEDS)),
                 Files.readString(hashes));
         requireEnough(result.counts());
     }
 
     @Test
     void underPaxosEverySeedKeepsEveryPromise() {
-        Campaign.Result result = Campaign.run(EngineKind.PAXOS, FIRST_SEED, PAXOS_SEEDS, THREADS);
+        CampaignRunner.Result result =
+                CampaignRunner.run(EngineKind.PAXOS, FIRST_SEED, PAXOS_SEEDS, THREADS);
         System.out.print(result.counts().report());
         assertEquals(
                 List.of(),
                 result.failures().stream()
-                        .map(failed -> Replay.command(EngineKind.PAXOS, failed.seed()))
+                        .map(failed -> SeedReplay.command(EngineKind.PAXOS, failed.seed()))
                         .toList());
         assertEquals(
                 List.of(),
@@ -80,11 +84,11 @@ final class SimulationTest {
                 "situations of Paxos that were never met");
         assertEquals(
                 result.hashes().subList(0, 5),
-                Campaign.run(EngineKind.PAXOS, FIRST_SEED, 5, 1).hashes());
+                CampaignRunner.run(EngineKind.PAXOS, FIRST_SEED, 5, 1).hashes());
     }
 
     /** Enough has happened for the seeds to mean something. */
-    private static void requireEnough(Counts counts) {
+    private static void requireEnough(CoverageCounts counts) {
         assertAll(
                 () -> atLeast(SEEDS, counts.seeds(), "seeds"),
                 () -> atLeast(500, counts.fewestOperations(), "operations in each seed"),

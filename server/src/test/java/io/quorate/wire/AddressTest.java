@@ -68,7 +68,10 @@ class AddressTest {
         assertTrue(why.getMessage().startsWith("'" + text + "' is not an address: "));
     }
 
-    /** An accepted address must not throw when its channel is made, because that happens on an event loop. */
+    /**
+     * An accepted address must not throw when its channel is made, because that happens on an event
+     * loop.
+     */
     @Test
     void whateverIsLetThroughIsDialled() {
         var random = new SplittableRandom(7);

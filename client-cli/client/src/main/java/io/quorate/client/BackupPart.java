@@ -12,7 +12,7 @@ import java.util.SortedMap;
  */
 public record BackupPart(
         TakenSnapshot snapshot, SortedMap<Integer, String> otherGroups, Set<Integer> rings)
-        implements Answer {
+        implements CallResult {
 
     @Override
     public Header header() {

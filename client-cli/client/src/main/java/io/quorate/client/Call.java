@@ -23,15 +23,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One call with its retries. It drives a {@link CallMachine}: carries out its effects over gRPC and feeds it what happens. Its
- * attempts follow one another, so it is itself the listener of the one in flight. Runs on the
- * client's event loop.
+ * One call with its retries. It drives a {@link CallMachine}: carries out its effects over gRPC and
+ * feeds it what happens. Its attempts follow one another, so it is itself the listener of the one
+ * in flight. Runs on the client's event loop.
  *
  * @param <Q> the request message
  * @param <R> the response message
  */
 abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
-        implements Undertaking, TimerWheel.Sleeper, Group.Waits {
+        implements LoopTask, TimerWheel.Task, GroupContext.LeaderWaiter {
 
     private static final Input STARTED = new Input.Started();
     private static final Input CANCELLED = new Input.Cancelled();
@@ -48,8 +48,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
                     "this client already has its maximum of outstanding calls",
                     LeaderHint.NONE);
 
-    private final Core core;
-    private final Group group;
+    private final ClientContext core;
+    private final GroupContext group;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
     private final CallMachine machine;
@@ -60,12 +60,12 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private Link.StreamWatch watch;
     private RouteCheck routeCheck;
     private long sentNanos;
-    private boolean isUpkeep;
+    private boolean isBackground;
     private boolean admitted;
-    private boolean leftAtOnce;
+    private boolean sentImmediately;
     private boolean waits;
 
-    Call(Group group, MethodDescriptor<Q, R> method, Q request, CallMachine machine) {
+    Call(GroupContext group, MethodDescriptor<Q, R> method, Q request, CallMachine machine) {
         this.core = group.core();
         this.group = group;
         this.method = method;
@@ -102,11 +102,11 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     abstract void failed(KvException why);
 
     /**
-     * Marks a background call. The client makes it by itself, one at a time for each thing that it maintains. The
-     * limit of outstanding calls neither counts nor refuses it.
+     * Marks a background call. The client makes it by itself, one at a time for each thing that it
+     * maintains. The limit of outstanding calls neither counts nor refuses it.
      */
-    final Call<Q, R> asUpkeep() {
-        isUpkeep = true;
+    final Call<Q, R> asBackground() {
+        isBackground = true;
         return this;
     }
 
@@ -119,7 +119,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     public void run() {
         if (core.isClosed()) failed(KvException.of(CLIENT_IS_CLOSED));
         else if (Requests.isTooLarge(request)) failed(Requests.tooLarge(request));
-        else if (!isUpkeep && !core.admits()) failed(KvException.of(TOO_MANY_CALLS));
+        else if (!isBackground && !core.tryAdmit()) failed(KvException.of(TOO_MANY_CALLS));
         else start();
     }
 
@@ -154,7 +154,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
             link.failed(group, sentNanos, nowNanos);
         if (machine.isEnded()) {
             core.wheel().disarm(timer);
-            waitNoMore();
+            stopWaiting();
         } else {
             core.wheel().arm(timer, nowNanos, machine.dueNanos());
         }
@@ -172,10 +172,10 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         } else if (effect instanceof Effect.WakeWaiting) {
             group.wakeWaiting();
         } else if (effect instanceof Effect.Succeed) {
-            if (!isUpkeep) core.callEnded();
+            if (!isBackground) core.callEnded();
             succeeded();
         } else if (effect instanceof Effect.Fail fail) {
-            if (!isUpkeep) core.callEnded();
+            if (!isBackground) core.callEnded();
             failed(KvException.of(fail.failure()));
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
@@ -188,12 +188,12 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     }
 
     private void send(long nowNanos, Endpoint to) {
-        waitNoMore();
+        stopWaiting();
         sentNanos = nowNanos;
         link = link(to, nowNanos);
-        leftAtOnce = link.isReady(nowNanos);
-        watch = leftAtOnce ? null : new Link.StreamWatch();
-        CallOptions options = leftAtOnce ? CallOptions.DEFAULT : watch.watching();
+        sentImmediately = link.isReady(nowNanos);
+        watch = sentImmediately ? null : new Link.StreamWatch();
+        CallOptions options = sentImmediately ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = headers(nowNanos);
         if (callerContext.equals(Context.current())) send(options, headers);
         else callerContext.run(() -> send(options, headers));
@@ -209,13 +209,13 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         made.halfClose();
     }
 
-    private void waitNoMore() {
+    private void stopWaiting() {
         if (waits) group.waiting().remove(this);
         waits = false;
     }
 
     private Sent sent() {
-        if (leftAtOnce) return Sent.MAYBE;
+        if (sentImmediately) return Sent.MAYBE;
         return watch != null && watch.isStreamCreated() ? Sent.MAYBE : Sent.NEVER;
     }
 
@@ -231,13 +231,15 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     /** An attempt has ended. */
     void closed(Status status, Metadata trailers) {
         Input input =
-                status.isOk() ? ended() : Refusals.read(status, trailers, sent(), this::follows);
+                status.isOk()
+                        ? ended()
+                        : ErrorDecoder.read(status, trailers, sent(), this::follows);
         step(System.nanoTime(), input);
     }
 
     private boolean follows(KeyspaceRoute named) {
         if (routeCheck == null) routeCheck = new RouteCheck(core.routes());
-        Optional<KeyspaceRoute> route = routeCheck.judge(System.nanoTime(), named);
+        Optional<KeyspaceRoute> route = routeCheck.decide(System.nanoTime(), named);
         route.ifPresent(this::routed);
         return route.isPresent();
     }
@@ -247,7 +249,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         core.routes().learn(route);
     }
 
-    final Core core() {
+    final ClientContext core() {
         return core;
     }
 }

@@ -55,21 +55,21 @@ final class CallbackThreads implements Executor {
     @Override
     public void execute(Runnable task) {
         pool.execute(task);
-        lookLaterIfAnyWaits();
+        scheduleCheck();
     }
 
-    private void lookLaterIfAnyWaits() {
+    private void scheduleCheck() {
         if (pool.getQueue().isEmpty() || !isWatched.compareAndSet(false, true)) return;
         endedBefore = pool.getCompletedTaskCount();
-        later.execute(this::look);
+        later.execute(this::checkForStall);
     }
 
-    private void look() {
+    private void checkForStall() {
         isWatched.set(false);
         boolean isStalled = pool.getCompletedTaskCount() == endedBefore;
         if (pool.getQueue().isEmpty()) pool.setCorePoolSize(1);
         else if (isStalled) addThread();
-        lookLaterIfAnyWaits();
+        scheduleCheck();
     }
 
     /** The pool may have more threads than its core: blocked ones stay when that shrinks. */

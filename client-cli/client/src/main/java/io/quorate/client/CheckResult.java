@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param impacts one for each group and ring, ascending by number
  */
-public record CheckResult(Header header, List<Impact> impacts) implements Answer {
+public record CheckResult(Header header, List<Impact> impacts) implements CallResult {
 
     /**
      * The result for one group or ring.

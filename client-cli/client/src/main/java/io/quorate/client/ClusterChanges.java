@@ -162,8 +162,8 @@ public final class ClusterChanges {
         return ask(method, request, Wire::change);
     }
 
-    private <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
+    private <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> ask(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return client.userFuture(client.ask(CallKind.WRITE, method, request, reader));
+        return client.userFuture(client.request(CallKind.WRITE, method, request, reader));
     }
 }

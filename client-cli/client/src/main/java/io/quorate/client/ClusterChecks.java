@@ -33,7 +33,7 @@ public final class ClusterChecks {
         var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();
         var method = ClusterGrpc.getCheckStopMethod();
         return client.userFuture(
-                client.ask(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result));
+                client.request(CallKind.SLOW_LOCAL_READ, method, request, ClusterChecks::result));
     }
 
     /** Checks {@link ClusterChanges#addVoters}. */
@@ -68,7 +68,7 @@ public final class ClusterChecks {
     private CompletableFuture<CheckResult> check(CheckChangeRequest.Builder request) {
         var method = ClusterGrpc.getCheckChangeMethod();
         return client.userFuture(
-                client.ask(CallKind.WAIT, method, request.build(), ClusterChecks::result));
+                client.request(CallKind.WAIT, method, request.build(), ClusterChecks::result));
     }
 
     private static CheckResult result(CheckResponse response) {

@@ -5,4 +5,4 @@ package io.quorate.client;
  *
  * @param compactedRevision the first revision that can be read
  */
-public record CompactResult(Header header, long compactedRevision) implements Answer {}
+public record CompactResult(Header header, long compactedRevision) implements CallResult {}

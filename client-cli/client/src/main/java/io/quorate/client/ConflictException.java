@@ -23,7 +23,7 @@ public final class ConflictException extends NotDoneException {
                         "the key has " + siblings.values().size() + " values",
                         LeaderHint.NONE));
         this.siblings = siblings;
-        answeredWith(siblings.header());
+        setRingHeader(siblings.header());
     }
 
     /** The values and their context. They are not serialized. */

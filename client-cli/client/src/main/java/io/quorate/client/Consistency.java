@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** How fresh the response to a read must be. A server that cannot meet the level refuses the read. */
+/**
+ * How fresh the response to a read must be. A server that cannot meet the level refuses the read.
+ */
 public sealed interface Consistency {
 
     /** The latest value: the read sees every write acknowledged before it began. */

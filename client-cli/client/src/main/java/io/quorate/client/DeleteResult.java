@@ -5,7 +5,7 @@ package io.quorate.client;
  *
  * @param count how many existed
  */
-public record DeleteResult(Header header, long count) implements Answer {
+public record DeleteResult(Header header, long count) implements CallResult {
 
     /** Whether at least one key existed. */
     public boolean deleted() {

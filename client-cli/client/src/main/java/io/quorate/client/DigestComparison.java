@@ -8,11 +8,12 @@ import java.util.List;
  * @param index the index of that entry; 0 if the members have not compared their states yet
  * @param members the report of each member
  * @param verdict the result of the comparison
- * @param isSound whether the state of the member that answered is healthy; if not, it serves no reads
+ * @param isSound whether the state of the member that answered is healthy; if not, it serves no
+ *     reads
  */
 public record DigestComparison(
         Header header, long index, List<MemberDigest> members, Verdict verdict, boolean isSound)
-        implements Answer {
+        implements CallResult {
 
     /** What one member reported. */
     public enum State {

@@ -36,8 +36,8 @@ public final class Digests {
     private CompletableFuture<DigestComparison> compared() {
         var method = DigestsGrpc.getCompareMethod();
         var request = CompareDigestsRequest.getDefaultInstance();
-        return client.ask(
-                Aim.KNOWN, CallKind.SLOW_LOCAL_READ, method, request, Digests::comparison);
+        return client.request(
+                RoutingMode.KNOWN, CallKind.SLOW_LOCAL_READ, method, request, Digests::comparison);
     }
 
     private static DigestComparison comparison(CompareDigestsResponse response) {

@@ -40,37 +40,37 @@ public final class Elections {
      */
     public Leadership campaign(Bytes name, Bytes value) {
         return new Leadership(
-                client, Acquisition.awaited(client, wanted(name, value)).orElseThrow());
+                client, LockAcquisition.acquire(client, spec(name, value)).orElseThrow());
     }
 
     /** Stands for election. */
     public CompletableFuture<Leadership> campaignAsync(Bytes name, Bytes value) {
-        return led(Acquisition.begun(client, wanted(name, value)));
+        return led(LockAcquisition.start(client, spec(name, value)));
     }
 
     /** The leadership that a lock gives. It is resigned if it is cancelled as it is won. */
     CompletableFuture<Leadership> led(CompletableFuture<Optional<HeldLock>> taking) {
         var won = new CompletableFuture<Leadership>();
-        Waiting.then(won, (leadership, failure) -> taking.cancel(false));
-        Waiting.then(
+        CallFutures.then(won, (leadership, failure) -> taking.cancel(false));
+        CallFutures.then(
                 taking,
                 (held, failure) -> {
                     if (failure != null) won.completeExceptionally(failure);
                     else give(won, new Leadership(client, held.orElseThrow()));
                 });
-        return client.userFuture(won, Elections::giveBack);
+        return client.userFuture(won, Elections::resignUnused);
     }
 
     private static void give(CompletableFuture<Leadership> won, Leadership leadership) {
-        if (!won.complete(leadership)) giveBack(leadership);
+        if (!won.complete(leadership)) resignUnused(leadership);
     }
 
-    private static void giveBack(Leadership leadership) {
+    private static void resignUnused(Leadership leadership) {
         var unused = leadership.resign();
     }
 
-    private Acquisition.Wanted wanted(Bytes name, Bytes value) {
-        return new Acquisition.Wanted(name, Optional.of(value), ttl, Optional.empty());
+    private LockAcquisition.Spec spec(Bytes name, Bytes value) {
+        return new LockAcquisition.Spec(name, Optional.of(value), ttl, Optional.empty());
     }
 
     /** Reads the current leader. */
@@ -92,7 +92,7 @@ public final class Elections {
                         .setName(name.byteString())
                         .build();
         var method = ElectionsGrpc.getLeaderMethod();
-        return client.ask(
+        return client.request(
                 CallKind.LINEARIZABLE_READ,
                 method,
                 request,

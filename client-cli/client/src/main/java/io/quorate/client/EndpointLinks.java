@@ -13,15 +13,15 @@ final class EndpointLinks {
         Link dial(Endpoint endpoint, int windowBytes, long nowNanos);
     }
 
-    private final Core core;
+    private final ClientContext core;
     private final Endpoint endpoint;
     private final Dialler dialler;
     private final List<Link> all = new ArrayList<>();
-    private final List<WatchLane> lanes = new ArrayList<>();
+    private final List<WatchConnection> watchConnections = new ArrayList<>();
     private Link calls;
     private Link pipes;
 
-    EndpointLinks(Core core, Endpoint endpoint, Dialler dialler) {
+    EndpointLinks(ClientContext core, Endpoint endpoint, Dialler dialler) {
         this.core = core;
         this.endpoint = endpoint;
         this.dialler = dialler;
@@ -43,12 +43,12 @@ final class EndpointLinks {
     }
 
     /** A connection with capacity for one more watch. */
-    WatchLane forWatch(long nowNanos) {
-        for (WatchLane lane : lanes) {
-            if (lane.hasRoom()) return lane;
+    WatchConnection forWatch(long nowNanos) {
+        for (WatchConnection connection : watchConnections) {
+            if (connection.hasCapacity()) return connection;
         }
-        var added = new WatchLane(toAnyMember(Link.WATCH_BYTES, nowNanos));
-        lanes.add(added);
+        var added = new WatchConnection(toAnyMember(Link.WATCH_BYTES, nowNanos));
+        watchConnections.add(added);
         return added;
     }
 

@@ -9,18 +9,19 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Looks up the name of one endpoint for all its links. Once an address has failed, it always bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
+ * Looks up the name of one endpoint for all its links. Once an address has failed, it always
+ * bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
  */
-final class EndpointName implements NameLookup.Names {
+final class EndpointName implements GrpcNameResolver.Names {
 
-    private final Core.HostNames hostNames;
+    private final ClientContext.HostNames hostNames;
     private final Consumer<List<String>> severalMembers;
-    private volatile boolean isDoubted;
+    private volatile boolean bypassesCache;
 
     /**
      * @param severalMembers gets the addresses of a name that stands for more than one member
      */
-    EndpointName(Core.HostNames hostNames, Consumer<List<String>> severalMembers) {
+    EndpointName(ClientContext.HostNames hostNames, Consumer<List<String>> severalMembers) {
         this.hostNames = hostNames;
         this.severalMembers = severalMembers;
     }
@@ -28,7 +29,7 @@ final class EndpointName implements NameLookup.Names {
     @Override
     public List<InetAddress> find(Address name) throws UnknownHostException {
         List<InetAddress> found =
-                isDoubted ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
+                bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
         // One IPv4 and one IPv6 address are one member.
         List<String> members =
                 found.stream()
@@ -40,7 +41,7 @@ final class EndpointName implements NameLookup.Names {
     }
 
     @Override
-    public void doubt() {
-        isDoubted = true;
+    public void bypassCache() {
+        bypassesCache = true;
     }
 }

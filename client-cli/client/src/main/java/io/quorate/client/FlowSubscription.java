@@ -29,23 +29,23 @@ final class FlowSubscription<T> implements Flow.Subscription {
         void cancel();
     }
 
-    private final InTurn turns;
+    private final SerialExecutor serial;
     private final Flow.Subscriber<? super T> subscriber;
     private final Source source;
     private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
     private volatile long requested;
     private volatile boolean isOver;
-    private boolean isAsking;
+    private boolean isRequesting;
     private Optional<Runnable> lastSignal = Optional.empty();
 
     FlowSubscription(Executor callbacks, Flow.Subscriber<? super T> subscriber, Source source) {
-        this.turns = new InTurn(callbacks);
+        this.serial = new SerialExecutor(callbacks);
         this.subscriber = Objects.requireNonNull(subscriber); // rule 1.9
         this.source = source;
     }
 
     void begin() {
-        turns.execute(
+        serial.execute(
                 () -> {
                     source.begin();
                     signal(() -> subscriber.onSubscribe(this));
@@ -60,21 +60,21 @@ final class FlowSubscription<T> implements Flow.Subscription {
     /** An item has come. */
     void arrived(T item) {
         waiting.add(item);
-        turns.execute(
+        serial.execute(
                 () -> {
-                    isAsking = false;
+                    isRequesting = false;
                     deliver();
                 });
     }
 
     /** No item comes any more. */
     void completed() {
-        turns.execute(() -> endWith(subscriber::onComplete));
+        serial.execute(() -> endWith(subscriber::onComplete));
     }
 
     /** No item comes any more, and some may be missing. */
     void failed(KvException why) {
-        turns.execute(() -> endWith(() -> subscriber.onError(why)));
+        serial.execute(() -> endWith(() -> subscriber.onError(why)));
     }
 
     private void endWith(Runnable signal) {
@@ -91,12 +91,12 @@ final class FlowSubscription<T> implements Flow.Subscription {
         }
         if (isOver || !waiting.isEmpty()) return;
         if (lastSignal.isPresent()) finish(lastSignal.get());
-        else if (requested > 0) ask();
+        else if (requested > 0) requestMore();
     }
 
-    private void ask() {
-        if (isAsking) return;
-        isAsking = true;
+    private void requestMore() {
+        if (isRequesting) return;
+        isRequesting = true;
         source.more();
     }
 
@@ -117,7 +117,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
 
     @Override
     public void request(long items) {
-        turns.execute(() -> requested(items));
+        serial.execute(() -> requested(items));
     }
 
     private void requested(long items) {
@@ -136,6 +136,6 @@ final class FlowSubscription<T> implements Flow.Subscription {
     @Override
     public void cancel() {
         isOver = true;
-        turns.execute(source::cancel);
+        serial.execute(source::cancel);
     }
 }

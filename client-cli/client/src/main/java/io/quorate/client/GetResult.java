@@ -7,4 +7,4 @@ import java.util.Optional;
  *
  * @param kv empty if the key does not exist
  */
-public record GetResult(Header header, Optional<KeyValue> kv) implements Answer {}
+public record GetResult(Header header, Optional<KeyValue> kv) implements CallResult {}

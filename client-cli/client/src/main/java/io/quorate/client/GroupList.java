@@ -7,4 +7,4 @@ import java.util.List;
  *
  * @param groups ascending by number
  */
-public record GroupList(Header header, List<GroupStatus> groups) implements Answer {}
+public record GroupList(Header header, List<GroupStatus> groups) implements CallResult {}

@@ -34,7 +34,7 @@ public final class Groups {
     public int of(String keyspace) {
         Duration timeout = Duration.ofNanos(client.options().timeoutNanos());
         var options = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
-        return client.with(options).reach(Aim.EXISTING, Optional.empty());
+        return client.with(options).reach(RoutingMode.EXISTING, Optional.empty());
     }
 
     /**
@@ -45,7 +45,8 @@ public final class Groups {
     public GroupList list() {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();
-        return client.await(() -> client.ask(CallKind.LOCAL_READ, method, request, Groups::all));
+        return client.await(
+                () -> client.request(CallKind.LOCAL_READ, method, request, Groups::all));
     }
 
     /**
@@ -56,7 +57,7 @@ public final class Groups {
     public CompletableFuture<GroupList> listAsync(String address) {
         var method = GroupsGrpc.getListMethod();
         var request = ListGroupsRequest.getDefaultInstance();
-        return client.userFuture(client.askOne(address, method, request, Groups::all));
+        return client.userFuture(client.requestFromMember(address, method, request, Groups::all));
     }
 
     private static GroupList all(ListGroupsResponse response) {

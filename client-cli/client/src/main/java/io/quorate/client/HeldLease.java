@@ -11,11 +11,11 @@ import java.util.concurrent.ExecutionException;
 public final class HeldLease implements AutoCloseable {
 
     private final KvClient client;
-    private final KeptLease lease;
+    private final LeaseKeepAlive lease;
     private final Throwable taker = new Throwable();
     private Optional<UserFuture<KvException>> lost = Optional.empty();
 
-    HeldLease(KvClient client, KeptLease lease) {
+    HeldLease(KvClient client, LeaseKeepAlive lease) {
         this.client = client;
         this.lease = lease;
     }
@@ -27,7 +27,7 @@ public final class HeldLease implements AutoCloseable {
 
     /** Whether the lease certainly still lasts, by this process's own clock. */
     public boolean isHeld() {
-        return lease.isCountedOn();
+        return lease.isValid();
     }
 
     /**

@@ -9,31 +9,31 @@ import java.util.concurrent.TimeUnit;
 final class HeldLeases {
 
     /** How long a client waits at its end until they are released. */
-    private static final long GIVE_BACK_SECONDS = 1;
+    private static final long RELEASE_SECONDS = 1;
 
-    private final Set<KeptLease> leases = ConcurrentHashMap.newKeySet();
+    private final Set<LeaseKeepAlive> leases = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosing;
 
     /** Adds a lease. If the client is closing, the lease ends at once. */
-    void add(KeptLease lease) {
+    void add(LeaseKeepAlive lease) {
         leases.add(lease);
         if (isClosing) {
             var unused = lease.endWithClient();
         }
     }
 
-    void remove(KeptLease lease) {
+    void remove(LeaseKeepAlive lease) {
         leases.remove(lease);
     }
 
     /** Releases all. A lease that cannot be released within a second ends by itself. */
-    CompletableFuture<Void> givenBack() {
+    CompletableFuture<Void> releaseAll() {
         isClosing = true;
         return CompletableFuture.allOf(
                         leases.stream()
-                                .map(KeptLease::endWithClient)
+                                .map(LeaseKeepAlive::endWithClient)
                                 .toArray(CompletableFuture[]::new))
                 .exceptionally(endsByItself -> null)
-                .completeOnTimeout(null, GIVE_BACK_SECONDS, TimeUnit.SECONDS);
+                .completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -14,7 +14,7 @@ public final class HeldLock implements AutoCloseable {
     private final Fence fence;
     private final HeldLease lease;
 
-    HeldLock(KvClient client, Bytes name, Fence fence, KeptLease lease) {
+    HeldLock(KvClient client, Bytes name, Fence fence, LeaseKeepAlive lease) {
         this.client = client;
         this.name = name;
         this.fence = fence;

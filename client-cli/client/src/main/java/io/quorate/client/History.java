@@ -38,8 +38,8 @@ public final class History {
 
     private CompletableFuture<CompactResult> compacted(long revision) {
         var request = CompactRequest.newBuilder().setRevision(revision).build();
-        return client.ask(
-                Aim.CONFIRMED,
+        return client.request(
+                RoutingMode.CONFIRMED,
                 CallKind.WRITE,
                 HistoryGrpc.getCompactMethod(),
                 request,

@@ -3,8 +3,9 @@ package io.quorate.client;
 import java.util.Base64;
 
 /**
- * What one response knew of one key of a quorum keyspace. A write with it replaces exactly the values
- * that this response knew. The cluster seals it, and refuses it if it is changed or of another key.
+ * What one response knew of one key of a quorum keyspace. A write with it replaces exactly the
+ * values that this response knew. The cluster seals it, and refuses it if it is changed or of
+ * another key.
  */
 public record KeyContext(Bytes sealed) {
 

@@ -1,4 +1,4 @@
 package io.quorate.client;
 
 /** A keyspace. The result of a deletion describes the keyspace before it. */
-public record KeyspaceResult(Header header, Keyspace keyspace) implements Answer {}
+public record KeyspaceResult(Header header, Keyspace keyspace) implements CallResult {}

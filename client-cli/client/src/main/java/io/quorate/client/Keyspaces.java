@@ -88,7 +88,10 @@ public final class Keyspaces {
         String name = made.keyspace().name();
         int group = made.keyspace().group();
         try {
-            client.patient(deadline - System.nanoTime()).inGroup(group).keyspaces().describe(name);
+            client.withTimeoutNanos(deadline - System.nanoTime())
+                    .inGroup(group)
+                    .keyspaces()
+                    .describe(name);
             return made;
         } catch (KvException why) {
             String facts =
@@ -121,7 +124,8 @@ public final class Keyspaces {
             MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
         KvClient first = client.inGroup(Groups.FIRST);
         KeyspaceResult made =
-                client.await(() -> first.ask(CallKind.WRITE, method, request, Keyspaces::result));
+                client.await(
+                        () -> first.request(CallKind.WRITE, method, request, Keyspaces::result));
         Keyspace keyspace = made.keyspace();
         var route =
                 KeyspaceRoute.newBuilder()
@@ -139,7 +143,7 @@ public final class Keyspaces {
         var request = ListKeyspacesRequest.getDefaultInstance();
         KvClient first = client.inGroup(Groups.FIRST);
         return client.await(
-                () -> first.ask(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all));
+                () -> first.request(CallKind.LINEARIZABLE_READ, method, request, Keyspaces::all));
     }
 
     /** Describes one keyspace: its limits, and how much it holds. */
@@ -188,7 +192,8 @@ public final class Keyspaces {
     private RecoveryResult recover(CallKind kind, RecoverKeyspaceRequest.Builder request) {
         var method = KeyspacesGrpc.getRecoverMethod();
         KvClient first = client.inGroup(Groups.FIRST);
-        return client.await(() -> first.ask(kind, method, request.build(), Keyspaces::recovery));
+        return client.await(
+                () -> first.request(kind, method, request.build(), Keyspaces::recovery));
     }
 
     private static RecoveryResult recovery(RecoverKeyspaceResponse response) {
@@ -203,7 +208,13 @@ public final class Keyspaces {
             String name, CallKind kind, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
         KvClient there = client.keyspace(name);
         return client.await(
-                () -> there.ask(Aim.BY_DIRECTORY, kind, method, request, Keyspaces::result));
+                () ->
+                        there.request(
+                                RoutingMode.BY_DIRECTORY,
+                                kind,
+                                method,
+                                request,
+                                Keyspaces::result));
     }
 
     private static KeyspaceResult result(KeyspaceResponse response) {

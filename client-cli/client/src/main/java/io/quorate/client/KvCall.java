@@ -12,22 +12,22 @@ import java.util.Optional;
  * A call that the client sends by itself or on a stream, whichever is better when the call begins.
  * Runs on the client's event loop.
  */
-final class KvCall<Q extends MessageLite, R, T extends Answer> implements Undertaking {
+final class KvCall<Q extends MessageLite, R, T extends CallResult> implements LoopTask {
 
-    private final Core core;
-    private final Group group;
+    private final ClientContext core;
+    private final GroupContext group;
     private final CallKind kind;
-    private final Verb<Q, R, T> verb;
+    private final KvMethod<Q, R, T> verb;
     private final Q request;
     private final long deadlineNanos;
     private final Completion<? super T> completion;
     private final Context callerContext;
-    private Optional<Undertaking> chosen = Optional.empty();
+    private Optional<LoopTask> chosen = Optional.empty();
 
     KvCall(
-            Group group,
+            GroupContext group,
             CallKind kind,
-            Verb<Q, R, T> verb,
+            KvMethod<Q, R, T> verb,
             Q request,
             long deadlineNanos,
             Completion<? super T> completion) {
@@ -52,23 +52,23 @@ final class KvCall<Q extends MessageLite, R, T extends Answer> implements Undert
     }
 
     private void choose() {
-        Undertaking best = core.isBatchingWorthwhile() ? piped() : alone();
+        LoopTask best = core.isBatchingWorthwhile() ? piped() : alone();
         chosen = Optional.of(best);
         best.run();
     }
 
-    private Undertaking piped() {
-        Pipe pipe = group.pipe(kind);
-        return new PipedCall<>(core, pipe, kind, verb, request, deadlineNanos, completion);
+    private LoopTask piped() {
+        BatchStream pipe = group.pipe(kind);
+        return new BatchedCall<>(core, pipe, kind, verb, request, deadlineNanos, completion);
     }
 
-    private Undertaking alone() {
+    private LoopTask alone() {
         var machine = new CallMachine(group.routing(), kind, deadlineNanos);
         return new UnaryCall<>(group, verb.method(), request, machine, verb.reader(), completion);
     }
 
     @Override
     public void cancelFromOutside() {
-        core.execute(() -> chosen.ifPresent(Undertaking::cancelFromOutside));
+        core.execute(() -> chosen.ifPresent(LoopTask::cancelFromOutside));
     }
 }

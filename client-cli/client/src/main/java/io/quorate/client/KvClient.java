@@ -23,21 +23,24 @@ import java.util.concurrent.Flow;
  * <p>Every failure is a {@link KvException}, which says whether the operation took effect. The
  * client repeats a read until the timeout. It repeats a write only if it certainly had no effect.
  */
-public final class KvClient extends KvVerbs implements AutoCloseable {
+public final class KvClient extends KvOperations implements AutoCloseable {
 
     /** The default limit of outstanding calls. Each takes a few KiB. */
     public static final int OUTSTANDING_MAX = 1 << 17;
 
     private final RequestOptions options;
-    private final Optional<Enrolment> enrolment;
+    private final Optional<GroupRegistrations> registrations;
     private final boolean isDerived;
 
     private KvClient(
-            Core core, RequestOptions options, Optional<Enrolment> enrolment, boolean isDerived) {
-        super(core, new Calls(core, options, enrolment, Optional.empty()));
+            ClientContext core,
+            RequestOptions options,
+            Optional<GroupRegistrations> registrations,
+            boolean isDerived) {
+        super(core, new CallFactory(core, options, registrations, Optional.empty()));
         this.isDerived = isDerived;
         this.options = options;
-        this.enrolment = enrolment;
+        this.registrations = registrations;
     }
 
     /**
@@ -63,21 +66,22 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
      * Closing it does nothing.
      */
     public KvClient with(RequestOptions other) {
-        return new KvClient(core, other, enrolment, true);
+        return new KvClient(core, other, registrations, true);
     }
 
     /**
      * The same client, registered with the cluster so that each write takes effect exactly once.
      * The client resends a write until it gets a response or the timeout ends. Overlapping writes
-     * may take effect in any order. A registration expires ten minutes after the cluster last heard from the client; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with each
-     * further group at its first write there.
+     * may take effect in any order. A registration expires ten minutes after the cluster last heard
+     * from the client; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with
+     * each further group at its first write there.
      *
      * @throws KvException if the registration failed
      */
     public KvClient exactlyOnce() {
-        var enrolled = Optional.of(new Enrolment());
+        var enrolled = Optional.of(new GroupRegistrations());
         try {
-            reach(Aim.KNOWN, enrolled);
+            reach(RoutingMode.KNOWN, enrolled);
         } catch (KvException why) {
             // The keyspace may still be created. Its first write then registers.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
@@ -125,7 +129,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     }
 
     /** Watches changes for the client itself, on the event loop. */
-    Routed<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
+    RoutedCall<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
         var call = WatchCall.of(core, options, query, sink);
         call.begin();
         return call;
@@ -149,7 +153,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
      */
     public Flow.Publisher<WatchUpdate> watchPublisher(WatchQuery query) {
         return subscriber -> {
-            var watch = new PublishedWatch(core, subscriber);
+            var watch = new WatchPublisher(core, subscriber);
             watch.begin(WatchCall.of(core, options, query, watch));
         };
     }
@@ -162,7 +166,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     public Flow.Publisher<RangePage> pagesPublisher(RangeQuery query) {
         long timeoutNanos = options.timeoutNanos();
         return subscriber ->
-                new PublishedPages(core, subscriber, timeoutNanos, sink -> calls.pages(query, sink))
+                new RangePublisher(core, subscriber, timeoutNanos, sink -> calls.pages(query, sink))
                         .subscribe();
     }
 
@@ -174,7 +178,9 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     public CompletableFuture<MemberStatus> statusAsync(String address) {
         var method = ClusterGrpc.getStatusMethod();
         var request = StatusRequest.getDefaultInstance();
-        return userFuture(askOne(address, method, request, status -> Wire.status(address, status)));
+        return userFuture(
+                requestFromMember(
+                        address, method, request, status -> Wire.status(address, status)));
     }
 
     /**
@@ -189,7 +195,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
 
     /** Opens a {@link Pipeline}, which keeps operations in order. Close it after use. */
     public Pipeline pipeline() {
-        return Pipeline.of(core, options, enrolment);
+        return Pipeline.of(core, options, registrations);
     }
 
     /**
@@ -251,7 +257,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     }
 
     /** The same client with another time limit: the nearest that a call may have. */
-    KvClient patient(long nanos) {
+    KvClient withTimeoutNanos(long nanos) {
         long atLeast = Math.max(RequestOptions.TIMEOUT_MIN.toNanos(), nanos);
         long limit = Math.min(RequestOptions.TIMEOUT_MAX.toNanos(), atLeast);
         return with(options.withTimeout(Duration.ofNanos(limit)));
@@ -283,12 +289,12 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
     @Override
     public void close() {
         if (isDerived || core.isClosed()) return;
-        CompletableFuture<Void> givenBack = core.heldLeases().givenBack();
+        CompletableFuture<Void> released = core.heldLeases().releaseAll();
         if (core.isOnLoop()) {
-            Waiting.then(givenBack, (all, why) -> core.execute(core::close));
+            CallFutures.then(released, (all, why) -> core.execute(core::close));
             return;
         }
-        Waiting.result(givenBack);
+        CallFutures.result(released);
         core.close();
     }
 
@@ -303,7 +309,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         private Optional<Executor> executor = Optional.empty();
         private ClientMetrics metrics = new NoMetrics();
         private List<ClientInterceptor> interceptors = List.of();
-        private Core.HostNames hostNames = new FreshNames(System::nanoTime);
+        private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
         private Builder() {}
 
@@ -377,7 +383,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         }
 
         /** How names are looked up, for tests. */
-        Builder hostNames(Core.HostNames lookup) {
+        Builder hostNames(ClientContext.HostNames lookup) {
             hostNames = lookup;
             return this;
         }
@@ -385,7 +391,7 @@ public final class KvClient extends KvVerbs implements AutoCloseable {
         /** The client. It connects at its first call. */
         public KvClient build() {
             var core =
-                    new Core(
+                    new ClientContext(
                             endpoints,
                             transport,
                             outstandingMax,

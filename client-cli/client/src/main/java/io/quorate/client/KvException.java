@@ -26,7 +26,7 @@ public abstract sealed class KvException extends RuntimeException
     private transient Header ofRing;
 
     KvException(Failure failure) {
-        super(words(failure));
+        super(message(failure));
         this.outcome = failure.outcome();
         this.reason = failure.reason();
         this.facts = failure.message();
@@ -57,7 +57,7 @@ public abstract sealed class KvException extends RuntimeException
                 new Failure(Outcome.NOT_DONE, reason, message, LeaderHint.NONE));
     }
 
-    private static String words(Failure failure) {
+    private static String message(Failure failure) {
         String facts = failure.message().isEmpty() ? "" : ": " + failure.message();
         return switch (failure.outcome()) {
                     case NOT_DONE -> "not done, ";
@@ -113,7 +113,7 @@ public abstract sealed class KvException extends RuntimeException
     }
 
     /** Keeps what a quorum keyspace answered beside the failure, before any caller has this. */
-    final void answeredWith(Header header) {
+    final void setRingHeader(Header header) {
         ofRing = header;
     }
 

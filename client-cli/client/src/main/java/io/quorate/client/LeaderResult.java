@@ -7,4 +7,4 @@ import java.util.Optional;
  *
  * @param leader empty if there is no leader
  */
-public record LeaderResult(Header header, Optional<Leader> leader) implements Answer {}
+public record LeaderResult(Header header, Optional<Leader> leader) implements CallResult {}

@@ -7,4 +7,4 @@ import java.util.List;
  *
  * @param leases their ids, ascending
  */
-public record LeaseList(Header header, List<Long> leases) implements Answer {}
+public record LeaseList(Header header, List<Long> leases) implements CallResult {}

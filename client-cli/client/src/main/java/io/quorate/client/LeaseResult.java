@@ -10,4 +10,4 @@ import java.time.Duration;
  * @param left how long it still lasts
  */
 public record LeaseResult(Header header, long lease, Duration ttl, Duration left)
-        implements Answer {}
+        implements CallResult {}

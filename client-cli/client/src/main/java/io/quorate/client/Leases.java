@@ -45,7 +45,9 @@ public final class Leases {
         var request = GrantLeaseRequest.newBuilder().setLease(lease).setTtlMs(ttlMs).build();
         var method = LeasesGrpc.getGrantMethod();
         return client.await(
-                () -> client.ask(Aim.KNOWN, CallKind.WRITE, method, request, Wire::lease));
+                () ->
+                        client.request(
+                                RoutingMode.KNOWN, CallKind.WRITE, method, request, Wire::lease));
     }
 
     /**
@@ -54,7 +56,7 @@ public final class Leases {
      * @param ttl how long it outlives a process that is gone: 1 second to 30 days
      */
     public HeldLease hold(Duration ttl) {
-        return new HeldLease(client, client.await(() -> KeptLease.granted(client, ttl)));
+        return new HeldLease(client, client.await(() -> LeaseKeepAlive.granted(client, ttl)));
     }
 
     /**
@@ -63,20 +65,20 @@ public final class Leases {
      */
     public CompletableFuture<HeldLease> holdAsync(Duration ttl) {
         var held = new CompletableFuture<HeldLease>();
-        Waiting.then(
-                KeptLease.granted(client, ttl),
+        CallFutures.then(
+                LeaseKeepAlive.granted(client, ttl),
                 (kept, failure) -> {
                     if (failure != null) held.completeExceptionally(failure);
                     else give(held, new HeldLease(client, kept));
                 });
-        return client.userFuture(held, Leases::giveBack);
+        return client.userFuture(held, Leases::releaseUnused);
     }
 
     private static void give(CompletableFuture<HeldLease> held, HeldLease lease) {
-        if (!held.complete(lease)) giveBack(lease);
+        if (!held.complete(lease)) releaseUnused(lease);
     }
 
-    private static void giveBack(HeldLease lease) {
+    private static void releaseUnused(HeldLease lease) {
         var unused = lease.release();
     }
 
@@ -93,7 +95,7 @@ public final class Leases {
     private CompletableFuture<LeaseResult> kept(long lease) {
         var method = LeasesGrpc.getKeepOnceMethod();
         var request = KeepLeaseRequest.newBuilder().setLease(lease).build();
-        return client.ask(Aim.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease);
+        return client.request(RoutingMode.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease);
     }
 
     /** Reads how long a lease still lasts. */
@@ -101,7 +103,13 @@ public final class Leases {
         var request = TimeToLiveRequest.newBuilder().setLease(lease).build();
         var method = LeasesGrpc.getTimeToLiveMethod();
         return client.await(
-                () -> client.ask(Aim.KNOWN, CallKind.WRITE_ONCE, method, request, Wire::lease));
+                () ->
+                        client.request(
+                                RoutingMode.KNOWN,
+                                CallKind.WRITE_ONCE,
+                                method,
+                                request,
+                                Wire::lease));
     }
 
     /** Ends a lease now, and removes the attached keys. */
@@ -109,7 +117,9 @@ public final class Leases {
         var request = RevokeLeaseRequest.newBuilder().setLease(lease).build();
         var method = LeasesGrpc.getRevokeMethod();
         return client.await(
-                () -> client.ask(Aim.KNOWN, CallKind.WRITE, method, request, Wire::revoked));
+                () ->
+                        client.request(
+                                RoutingMode.KNOWN, CallKind.WRITE, method, request, Wire::revoked));
     }
 
     /** The leases that have not ended, ascending. */
@@ -118,8 +128,8 @@ public final class Leases {
         var request = ListLeasesRequest.getDefaultInstance();
         return client.await(
                 () ->
-                        client.ask(
-                                Aim.KNOWN,
+                        client.request(
+                                RoutingMode.KNOWN,
                                 CallKind.LINEARIZABLE_READ,
                                 method,
                                 request,

@@ -40,10 +40,10 @@ final class Link {
     static final int WATCH_BYTES = 256 * 1024;
 
     /** The least time between two attempts to connect to an endpoint that refuses. */
-    private static final long RECONNECT_PACE_NANOS = 10_000_000L;
+    private static final long RECONNECT_INTERVAL_NANOS = 10_000_000L;
 
     /** The least time between two DNS lookups of a name. */
-    static final long LOOK_PACE_NANOS = 250_000_000L;
+    static final long RESOLVE_INTERVAL_NANOS = 250_000_000L;
 
     /** Netty would wait 30 s for an address that is gone, before its name is looked up again. */
     private static final int CONNECT_MILLIS_MAX = 2_000;
@@ -56,11 +56,11 @@ final class Link {
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
     private final ManagedChannel channel;
-    private final NameLookup.Names names;
+    private final GrpcNameResolver.Names names;
     private final boolean hasName;
     private Optional<Reconnector> reconnector = Optional.empty();
     private long lastResetNanos;
-    private long lastLookNanos;
+    private long lastResolveNanos;
 
     /**
      * @param names looks up the endpoint's host name, if it has one
@@ -71,14 +71,14 @@ final class Link {
             Endpoint endpoint,
             EventLoop loop,
             Transport transport,
-            NameLookup.Names names,
+            GrpcNameResolver.Names names,
             List<ClientInterceptor> interceptors,
             int windowBytes,
             long nowNanos) {
         Address address = HostPort.dialled(endpoint.address());
         this.names = names;
         this.hasName = !address.isLiteral();
-        this.lastLookNanos = nowNanos - LOOK_PACE_NANOS;
+        this.lastResolveNanos = nowNanos - RESOLVE_INTERVAL_NANOS;
         this.channel =
                 builder(address, names)
                         .usePlaintext()
@@ -88,7 +88,7 @@ final class Link {
                         .intercept(interceptors)
                         .eventLoopGroup(loop)
                         .channelFactory(transport::socket, InetSocketAddress.class)
-                        .withOption(ChannelOption.ALLOCATOR, SmallOnHeap.BUFFERS)
+                        .withOption(ChannelOption.ALLOCATOR, BufferAllocator.BUFFERS)
                         .withOption(ChannelOption.TCP_NODELAY, true)
                         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                         .flowControlWindow(windowBytes)
@@ -97,18 +97,18 @@ final class Link {
                         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
-        this.lastResetNanos = nowNanos - RECONNECT_PACE_NANOS;
+        this.lastResetNanos = nowNanos - RECONNECT_INTERVAL_NANOS;
     }
 
     /** Looks a host name up outside the event loop. An IP address needs no lookup. */
-    private static NettyChannelBuilder builder(Address address, NameLookup.Names names) {
+    private static NettyChannelBuilder builder(Address address, GrpcNameResolver.Names names) {
         if (address.isLiteral()) {
             InetAddress host = IpLiteral.parse(address.host());
             return NettyChannelBuilder.forAddress(new InetSocketAddress(host, address.port()));
         }
         if (address.isSix()) return NettyChannelBuilder.forTarget(address.target());
-        return NettyChannelBuilder.forTarget(NameLookup.target(address))
-                .setNameResolverArg(NameLookup.NAMES, new NameLookup.LastKnown(names));
+        return NettyChannelBuilder.forTarget(GrpcNameResolver.target(address))
+                .setNameResolverArg(GrpcNameResolver.NAMES, new GrpcNameResolver.LastKnown(names));
     }
 
     ManagedChannel channel() {
@@ -124,7 +124,7 @@ final class Link {
         if (state == ConnectivityState.READY) return true;
         reconnector.ifPresent(Reconnector::connecting);
         if (state == ConnectivityState.TRANSIENT_FAILURE
-                && nowNanos - lastResetNanos >= RECONNECT_PACE_NANOS) {
+                && nowNanos - lastResetNanos >= RECONNECT_INTERVAL_NANOS) {
             lastResetNanos = nowNanos;
             channel.resetConnectBackoff();
         }
@@ -137,7 +137,7 @@ final class Link {
     }
 
     /** An attempt on it has failed, and the group's routing was notified. */
-    void failed(Group group, long beganNanos, long nowNanos) {
+    void failed(GroupContext group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
     }
 
@@ -149,16 +149,16 @@ final class Link {
      * The endpoint does not answer, so its name may have another address. If it has, gRPC leaves
      * the old one, even with a connection to it.
      */
-    void lookAgain(long nowNanos) {
-        if (!hasName || nowNanos - lastLookNanos < LOOK_PACE_NANOS) return;
-        lastLookNanos = nowNanos;
-        names.doubt();
+    void resolveAgain(long nowNanos) {
+        if (!hasName || nowNanos - lastResolveNanos < RESOLVE_INTERVAL_NANOS) return;
+        lastResolveNanos = nowNanos;
+        names.bypassCache();
         channel.resetConnectBackoff();
     }
 
     /** Gives up a call, which may have waited for an address that is gone. */
     void abandon(ClientCall<?, ?> call) {
-        lookAgain(System.nanoTime());
+        resolveAgain(System.nanoTime());
         cancel(call);
     }
 

@@ -12,15 +12,15 @@ final class LockWire {
 
     private LockWire() {}
 
-    static PlaceResult place(LockResponse response) {
-        return new PlaceResult(
+    static LockQueueResult place(LockResponse response) {
+        return new LockQueueResult(
                 Wire.header(response.getHeader()),
                 Fence.of(response.getFence()),
                 response.getHeld());
     }
 
-    static PlaceResult place(CampaignResponse response) {
-        return new PlaceResult(
+    static LockQueueResult place(CampaignResponse response) {
+        return new LockQueueResult(
                 Wire.header(response.getHeader()),
                 Fence.of(response.getFence()),
                 response.getElected());

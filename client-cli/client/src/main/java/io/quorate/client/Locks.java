@@ -38,12 +38,12 @@ public final class Locks {
      * @param name 1 to 8,175 bytes
      */
     public HeldLock lock(Bytes name) {
-        return Acquisition.awaited(client, wanted(name, Optional.empty())).orElseThrow();
+        return LockAcquisition.acquire(client, spec(name, Optional.empty())).orElseThrow();
     }
 
     /** Takes a lock. Cancelling the future gives up the attempt. */
     public CompletableFuture<Optional<HeldLock>> lockAsync(Bytes name) {
-        return taken(wanted(name, Optional.empty()));
+        return taken(spec(name, Optional.empty()));
     }
 
     /**
@@ -51,27 +51,27 @@ public final class Locks {
      *
      * @return empty if it cannot
      */
-    public Optional<HeldLock> tryLock(Bytes name, Duration patience) {
-        return Acquisition.awaited(client, wanted(name, Optional.of(patience)));
+    public Optional<HeldLock> tryLock(Bytes name, Duration timeout) {
+        return LockAcquisition.acquire(client, spec(name, Optional.of(timeout)));
     }
 
     /**
      * Takes a lock if it becomes free within a time. Cancelling the future gives up the attempt.
      */
-    public CompletableFuture<Optional<HeldLock>> tryLockAsync(Bytes name, Duration patience) {
-        return taken(wanted(name, Optional.of(patience)));
+    public CompletableFuture<Optional<HeldLock>> tryLockAsync(Bytes name, Duration timeout) {
+        return taken(spec(name, Optional.of(timeout)));
     }
 
-    private CompletableFuture<Optional<HeldLock>> taken(Acquisition.Wanted wanted) {
+    private CompletableFuture<Optional<HeldLock>> taken(LockAcquisition.Spec spec) {
         return client.userFuture(
-                Acquisition.begun(client, wanted), late -> late.ifPresent(Locks::giveBack));
+                LockAcquisition.start(client, spec), late -> late.ifPresent(Locks::releaseUnused));
     }
 
-    private static void giveBack(HeldLock lock) {
+    private static void releaseUnused(HeldLock lock) {
         var unused = lock.release();
     }
 
-    private Acquisition.Wanted wanted(Bytes name, Optional<Duration> patience) {
-        return new Acquisition.Wanted(name, Optional.empty(), ttl, patience);
+    private LockAcquisition.Spec spec(Bytes name, Optional<Duration> timeout) {
+        return new LockAcquisition.Spec(name, Optional.empty(), ttl, timeout);
     }
 }

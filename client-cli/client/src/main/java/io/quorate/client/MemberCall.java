@@ -11,7 +11,7 @@ import io.quorate.wire.MemberHeader;
 import java.util.function.Function;
 
 /** One attempt on a given connection. It names its member, to which another one forwards it. */
-final class MemberCall<Q extends MessageLite, R, T extends Answer> extends UnaryCall<Q, R, T> {
+final class MemberCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
 
     private final MemberLinks.Path path;
     private final String member;
@@ -20,7 +20,7 @@ final class MemberCall<Q extends MessageLite, R, T extends Answer> extends Unary
      * @param member its id, or {@link MemberLinks#ANY}
      */
     MemberCall(
-            Leg leg,
+            GroupLeg leg,
             MemberLinks.Path path,
             String member,
             MethodDescriptor<Q, R> method,

@@ -54,24 +54,24 @@ final class MemberLinks {
         }
     }
 
-    private final Core core;
-    private final Map<String, Inquiry<Path>> paths = new HashMap<>();
+    private final ClientContext core;
+    private final Map<String, SharedLookup<Path>> paths = new HashMap<>();
 
-    MemberLinks(Core core) {
+    MemberLinks(ClientContext core) {
         this.core = core;
     }
 
     /** The connection to a member. Calls that need it at the same time share one search. */
-    Inquiry<Path> to(Target target) {
-        for (Inquiry<Path> each : paths.values()) {
+    SharedLookup<Path> to(Target target) {
+        for (SharedLookup<Path> each : paths.values()) {
             each.known().filter(path -> !path.isOpen()).ifPresent(path -> drop(each, path));
         }
-        paths.values().removeIf(Inquiry::isIdle);
-        return paths.computeIfAbsent(target.key(), key -> inquiry(target));
+        paths.values().removeIf(SharedLookup::isIdle);
+        return paths.computeIfAbsent(target.key(), key -> newLookup(target));
     }
 
-    private Inquiry<Path> inquiry(Target target) {
-        return new Inquiry<>(
+    private SharedLookup<Path> newLookup(Target target) {
+        return new SharedLookup<>(
                 core,
                 (deadline, found) -> new MemberLookup(core, target, deadline, found).next(),
                 reason -> false,
@@ -79,20 +79,20 @@ final class MemberLinks {
     }
 
     Optional<Path> known(Target target) {
-        return Optional.ofNullable(paths.get(target.key())).flatMap(Inquiry::known);
+        return Optional.ofNullable(paths.get(target.key())).flatMap(SharedLookup::known);
     }
 
     /** A search has met a member. Returns whether its connection is kept for that member. */
     boolean offer(String member, Path path) {
-        Inquiry<Path> its = to(new Target(member, path.endpoint()));
+        SharedLookup<Path> its = to(new Target(member, path.endpoint()));
         if (its.known().isPresent()) return false;
         its.learn(path);
         return true;
     }
 
     /** A connection no longer leads to its member. */
-    static void drop(Inquiry<Path> member, Path path) {
-        if (member.known().equals(Optional.of(path))) member.forget();
+    static void drop(SharedLookup<Path> member, Path path) {
+        if (member.known().equals(Optional.of(path))) member.invalidate();
         path.close();
     }
 }

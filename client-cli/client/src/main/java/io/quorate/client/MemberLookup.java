@@ -33,9 +33,9 @@ final class MemberLookup {
     /** A balancer that chooses by chance misses one member in so many rounds twice in a hundred. */
     private static final int ROUNDS_MAX = 4;
 
-    private final Core core;
+    private final ClientContext core;
     private final Target target;
-    private final Leg leg;
+    private final GroupLeg leg;
     private final Completion<Path> found;
     private final ArrayDeque<Endpoint> untried = new ArrayDeque<>();
     private final ArrayDeque<Endpoint> balancers = new ArrayDeque<>();
@@ -50,10 +50,10 @@ final class MemberLookup {
 
     private boolean isOver;
 
-    MemberLookup(Core core, Target target, long deadlineNanos, Completion<Path> found) {
+    MemberLookup(ClientContext core, Target target, long deadlineNanos, Completion<Path> found) {
         this.core = core;
         this.target = target;
-        this.leg = new Leg.Only(core.routes().first(), Optional.empty(), deadlineNanos);
+        this.leg = new GroupLeg.Only(core.routes().first(), Optional.empty(), deadlineNanos);
         this.found = found;
         untried.add(target.endpoint());
         if (!target.member().equals(MemberLinks.ANY)) untried.addAll(otherEndpoints());
@@ -97,7 +97,7 @@ final class MemberLookup {
     private void dial(Endpoint endpoint) {
         if (core.routing().mayBeBalanced(endpoint)) balancers.add(endpoint);
         int number = ++dials;
-        core.afterwards(
+        core.schedule(
                 HEDGE_NANOS,
                 () -> {
                     if (dials == number) next();
@@ -107,7 +107,7 @@ final class MemberLookup {
                         number,
                         new Path(endpoint, core.links(endpoint).another(System.nanoTime())));
         probes.add(probe);
-        probe.ask(MemberLinks.ANY, probe::met);
+        probe.requestStatus(MemberLinks.ANY, probe::met);
     }
 
     private void succeed(Path path) {
@@ -129,8 +129,8 @@ final class MemberLookup {
             this.path = path;
         }
 
-        void ask(String member, Consumer<MemberStatus> then) {
-            Completion<MemberStatus> answer =
+        void requestStatus(String member, Consumer<MemberStatus> then) {
+            Completion<MemberStatus> callback =
                     new Completion<>() {
                         @Override
                         public void succeeded(MemberStatus status) {
@@ -152,8 +152,8 @@ final class MemberLookup {
                                     ClusterGrpc.getStatusMethod(),
                                     StatusRequest.getDefaultInstance(),
                                     status -> Wire.status(path.endpoint().address(), status),
-                                    answer)
-                            .asUpkeep();
+                                    callback)
+                            .asBackground();
             call.run();
         }
 
@@ -171,7 +171,7 @@ final class MemberLookup {
                             .anyMatch(peer -> target.is(peer.id()) && peer.connected());
             redialsMax = Math.max(redialsMax, status.members().size() * (isUp ? ROUNDS_MAX : 1));
             if (isAtOwnAddress(status)) balancers.remove(path.endpoint());
-            if (isUp) ask(target.member(), this::end);
+            if (isUp) requestStatus(target.member(), this::end);
             else giveUp();
         }
 

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * A request to one member. It takes no response from another one. If a connection that was kept has
  * gone bad, it is sent once more on a new one. Runs on the client's event loop.
  */
-final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements Undertaking {
+final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implements LoopTask {
 
     private static final Set<Reason> OF_THE_CONNECTION =
             EnumSet.of(
@@ -28,8 +28,8 @@ final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements
                     Reason.SHUTTING_DOWN,
                     Reason.WRONG_CLUSTER);
 
-    private final Core core;
-    private final Leg leg;
+    private final ClientContext core;
+    private final GroupLeg leg;
     private final Target target;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
@@ -40,7 +40,7 @@ final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements
     private boolean mayRepeat;
 
     MemberRequest(
-            Leg leg,
+            GroupLeg leg,
             Target target,
             MethodDescriptor<Q, R> method,
             Q request,
@@ -63,28 +63,28 @@ final class MemberRequest<Q extends MessageLite, R, T extends Answer> implements
 
     @Override
     public void run() {
-        Inquiry<Path> member = core.memberLinks().to(target);
+        SharedLookup<Path> member = core.memberLinks().to(target);
         Optional<Path> kept = member.known();
         mayRepeat = kept.isPresent();
         if (kept.isPresent()) send(member, kept.get());
         else await(member);
     }
 
-    private void await(Inquiry<Path> member) {
-        Inquiry<Path>.Waiter waiter =
+    private void await(SharedLookup<Path> member) {
+        SharedLookup<Path>.Waiter waiter =
                 member
                 .new Waiter(leg.deadlineNanos(), path -> send(member, path), completion::failed);
         cancel = waiter::cancel;
         waiter.begin();
     }
 
-    private void send(Inquiry<Path> member, Path path) {
+    private void send(SharedLookup<Path> member, Path path) {
         Completion<T> checked =
                 new Completion<>() {
                     @Override
-                    public void succeeded(T answer) {
-                        String node = answer.header().node();
-                        if (target.is(node)) completion.succeeded(answer);
+                    public void succeeded(T response) {
+                        String node = response.header().node();
+                        if (target.is(node)) completion.succeeded(response);
                         else failed(target.missed(path.endpoint(), node));
                     }
 

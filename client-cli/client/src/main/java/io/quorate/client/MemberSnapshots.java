@@ -47,7 +47,7 @@ public final class MemberSnapshots {
     public CompletableFuture<TakenSnapshot> take() {
         var request = TakeSnapshotRequest.getDefaultInstance();
         return client.userFuture(
-                client.askOne(
+                client.requestFromMember(
                         address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::taken));
     }
 
@@ -55,7 +55,7 @@ public final class MemberSnapshots {
     public CompletableFuture<BackupPart> takePart() {
         var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
         return client.userFuture(
-                client.askOne(
+                client.requestFromMember(
                         address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::part));
     }
 
@@ -73,8 +73,12 @@ public final class MemberSnapshots {
         // A replica compares the session with all that it has, whatever the key is.
         var request = Requests.get(context, Bytes.utf8("any"));
         return client.userFuture(
-                client.askOne(address, Verb.SIBLINGS.method(), request, Verb.SIBLINGS.reader())
-                        .thenApply(answer -> isAlone(answer.header())));
+                client.requestFromMember(
+                                address,
+                                KvMethod.SIBLINGS.method(),
+                                request,
+                                KvMethod.SIBLINGS.reader())
+                        .thenApply(response -> isAlone(response.header())));
     }
 
     private static boolean isAlone(Header read) {
@@ -140,8 +144,8 @@ public final class MemberSnapshots {
                         .thenAccept(content -> {}));
     }
 
-    private <Q extends MessageLite, R, T extends Answer> CompletableFuture<T> ask(
+    private <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> ask(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
-        return holder.askOne(address, method, request, reader);
+        return holder.requestFromMember(address, method, request, reader);
     }
 }

@@ -46,7 +46,7 @@ public record MemberStatus(
         int writeQuorum,
         long lastTerm,
         List<String> problems)
-        implements Answer {
+        implements CallResult {
 
     /** The status of a member that names neither its last term nor its problems. */
     public MemberStatus(

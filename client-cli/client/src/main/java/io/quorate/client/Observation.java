@@ -16,14 +16,14 @@ public final class Observation implements AutoCloseable {
     private final Elections elections;
     private final Bytes name;
     private final ElectionListener listener;
-    private final Teller teller;
+    private final ListenerDispatcher dispatcher;
 
     /** The latest result, until the listener receives it. It replaces an earlier one. */
-    private final AtomicReference<Optional<LeaderResult>> untold =
+    private final AtomicReference<Optional<LeaderResult>> undelivered =
             new AtomicReference<>(Optional.empty());
 
     private Optional<LeaderResult> latest = Optional.empty();
-    private Optional<Routed<WatchCall>> watch = Optional.empty();
+    private Optional<RoutedCall<WatchCall>> watch = Optional.empty();
     private boolean isReading;
     private boolean isStale;
     private boolean isOver;
@@ -33,7 +33,7 @@ public final class Observation implements AutoCloseable {
         this.elections = elections;
         this.name = name;
         this.listener = listener;
-        this.teller = client.teller(listener::ended, this::close);
+        this.dispatcher = client.dispatcher(listener::ended, this::close);
     }
 
     void begin() {
@@ -44,7 +44,7 @@ public final class Observation implements AutoCloseable {
         if (isOver) return;
         isReading = true;
         isStale = false;
-        Waiting.then(
+        CallFutures.then(
                 elections.current(name),
                 (result, failure) -> {
                     isReading = false;
@@ -55,20 +55,21 @@ public final class Observation implements AutoCloseable {
 
     private void show(LeaderResult result) {
         if (isOver) return;
-        boolean isNews = latest.filter(last -> last.leader().equals(result.leader())).isEmpty();
+        boolean hasChanged = latest.filter(last -> last.leader().equals(result.leader())).isEmpty();
         latest = Optional.of(result);
-        if (isNews && untold.getAndSet(latest).isEmpty()) teller.tell(this::tell);
+        if (hasChanged && undelivered.getAndSet(latest).isEmpty())
+            dispatcher.dispatch(this::deliver);
         if (watch.isEmpty()) watch(result.header());
         else if (isStale) read();
     }
 
-    private void tell() {
-        listener.leads(untold.getAndSet(Optional.empty()).orElseThrow().leader());
+    private void deliver() {
+        listener.leads(undelivered.getAndSet(Optional.empty()).orElseThrow().leader());
     }
 
     private void watch(Header read) {
         Bytes places = name.concat(Bytes.utf8("/"));
-        Routed<WatchCall> call =
+        RoutedCall<WatchCall> call =
                 WatchCall.after(
                         read,
                         client.core,
@@ -81,7 +82,7 @@ public final class Observation implements AutoCloseable {
                             }
 
                             @Override
-                            public boolean hasRoom() {
+                            public boolean hasCapacity() {
                                 return true;
                             }
 
@@ -122,8 +123,8 @@ public final class Observation implements AutoCloseable {
     private void end(KvException why) {
         if (isOver) return;
         isOver = true;
-        watch.ifPresent(Routed::cancelFromOutside);
-        teller.end(why);
+        watch.ifPresent(RoutedCall::cancelFromOutside);
+        dispatcher.end(why);
     }
 
     /** Ends the observation, and calls {@link ElectionListener#ended}. */

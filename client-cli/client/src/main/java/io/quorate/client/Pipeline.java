@@ -22,7 +22,8 @@ import java.util.function.Function;
  * outcome is unknown before the timeout. A get that is sent again after a broken stream may see a
  * later put that had already taken effect.
  *
- * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until a response frees capacity. On the client's event loop, which must not block, the call fails at once
+ * <p>Holds a limited number of operations and bytes. When it is full, a further call blocks until a
+ * response frees capacity. On the client's event loop, which must not block, the call fails at once
  * and changes nothing. Thread-safe.
  */
 public final class Pipeline implements AutoCloseable {
@@ -39,16 +40,17 @@ public final class Pipeline implements AutoCloseable {
     /** The most bytes of keys and values that one operation may count for. */
     private static final int PAYLOAD_BYTES_MAX = UNANSWERED_BYTES_MAX - OPERATION_BYTES;
 
-    private final Core core;
-    private final OrderedPipes pipes;
-    private final Calls calls;
+    private final ClientContext core;
+    private final PipelineStreams pipes;
+    private final CallFactory calls;
     private final int operationsMax;
     private final Semaphore operations;
     private final Throwable opener = new Throwable();
-    private final UnaskedFailures failures = new UnaskedFailures();
+    private final UnobservedFailures failures = new UnobservedFailures();
     private final Semaphore bytes = new Semaphore(UNANSWERED_BYTES_MAX, true);
 
-    private Pipeline(Core core, OrderedPipes pipes, Calls calls, int operationsMax) {
+    private Pipeline(
+            ClientContext core, PipelineStreams pipes, CallFactory calls, int operationsMax) {
         this.core = core;
         this.pipes = pipes;
         this.calls = calls;
@@ -60,27 +62,33 @@ public final class Pipeline implements AutoCloseable {
      * A registration numbers a limited number of writes. A pipeline uses half of them, so that the
      * client can make other writes too.
      */
-    static Pipeline of(Core core, RequestOptions options, Optional<Enrolment> enrolment) {
-        var pipes = new OrderedPipes();
+    static Pipeline of(
+            ClientContext core,
+            RequestOptions options,
+            Optional<GroupRegistrations> registrations) {
+        var pipes = new PipelineStreams();
         core.execute(() -> core.pipelines().add(pipes));
-        int max = enrolment.isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
+        int max = registrations.isPresent() ? Numbering.UNANSWERED_MAX / 2 : UNANSWERED_MAX;
         return new Pipeline(
-                core, pipes, new Calls(core, options, enrolment, Optional.of(pipes)), max);
+                core,
+                pipes,
+                new CallFactory(core, options, registrations, Optional.of(pipes)),
+                max);
     }
 
     /** Stores a value under a key. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value) {
-        return asked(sizeOf(key, value), end -> calls.put(key, value, end));
+        return submit(sizeOf(key, value), end -> calls.put(key, value, end));
     }
 
     /** Stores a value under a key that is removed after a time unless it is put again. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, Duration ttl) {
-        return asked(sizeOf(key, value), end -> calls.put(key, value, Life.of(ttl), end));
+        return submit(sizeOf(key, value), end -> calls.put(key, value, KeyExpiry.of(ttl), end));
     }
 
     /** Stores a value under a key that is removed when a lease ends. */
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, long lease) {
-        return asked(sizeOf(key, value), end -> calls.put(key, value, Life.of(lease), end));
+        return submit(sizeOf(key, value), end -> calls.put(key, value, KeyExpiry.of(lease), end));
     }
 
     private static long sizeOf(Bytes key, Bytes value) {
@@ -89,7 +97,7 @@ public final class Pipeline implements AutoCloseable {
 
     /** Reads one key with the client's consistency level, at the member that takes the writes. */
     public CompletableFuture<GetResult> get(Bytes key) {
-        return asked(key.size(), end -> calls.get(key, end));
+        return submit(key.size(), end -> calls.get(key, end));
     }
 
     /** Removes a key. */
@@ -99,12 +107,12 @@ public final class Pipeline implements AutoCloseable {
 
     /** Removes the keys of a range, as one change; at most 10,000 keys and 2 MiB of values. */
     public CompletableFuture<DeleteResult> delete(Keys keys) {
-        return asked(2 * Limits.KEY_BYTES_MAX, end -> calls.delete(keys, end));
+        return submit(2 * Limits.KEY_BYTES_MAX, end -> calls.delete(keys, end));
     }
 
     /** Runs a transaction. */
     public CompletableFuture<TxnResult> txn(Txn txn) {
-        return asked(Limits.VALUE_BYTES_MAX, end -> calls.txn(txn, end));
+        return submit(Limits.VALUE_BYTES_MAX, end -> calls.txn(txn, end));
     }
 
     /** Waits until every earlier operation has succeeded or failed. */
@@ -137,12 +145,12 @@ public final class Pipeline implements AutoCloseable {
      * An operation that is larger than the whole limit waits until the pipeline is empty, and is
      * then refused.
      */
-    private <T> CompletableFuture<T> asked(
-            long payloadBytes, Function<Completion<T>, Undertaking> call) {
+    private <T> CompletableFuture<T> submit(
+            long payloadBytes, Function<Completion<T>, LoopTask> call) {
         int itsBytes = (int) Math.min(payloadBytes, PAYLOAD_BYTES_MAX) + OPERATION_BYTES;
         CompletableFuture<T> answered = admitted(itsBytes, call);
         var future = UserFuture.of(core, answered, opener);
-        Waiting.then(
+        CallFutures.then(
                 answered,
                 (result, why) -> {
                     if (why != null) failures.add(future);
@@ -151,8 +159,8 @@ public final class Pipeline implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> admitted(
-            int itsBytes, Function<Completion<T>, Undertaking> call) {
-        var future = new Waiting.Future<T>();
+            int itsBytes, Function<Completion<T>, LoopTask> call) {
+        var future = new CallFutures.CallFuture<T>();
         Optional<KvException> refused = whyNotAdmitted(itsBytes);
         if (refused.isPresent()) {
             future.failed(refused.get());
@@ -177,7 +185,7 @@ public final class Pipeline implements AutoCloseable {
     }
 
     private Optional<KvException> whyNotAdmitted(int itsBytes) {
-        boolean isAdmitted = core.isOnLoop() ? hasRoom(itsBytes) : getsRoom(itsBytes);
+        boolean isAdmitted = core.isOnLoop() ? tryAcquire(itsBytes) : acquire(itsBytes);
         if (isAdmitted) return Optional.empty();
         return Optional.of(
                 core.isOnLoop()
@@ -185,7 +193,7 @@ public final class Pipeline implements AutoCloseable {
                         : KvException.notDone(Reason.CANCELLED, "interrupted"));
     }
 
-    private boolean hasRoom(int itsBytes) {
+    private boolean tryAcquire(int itsBytes) {
         if (!operations.tryAcquire()) return false;
         if (bytes.tryAcquire(itsBytes)) return true;
         operations.release();
@@ -193,9 +201,10 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * Waits for capacity. Returns false if the thread was interrupted; its interrupt flag stays set.
+     * Waits for capacity. Returns false if the thread was interrupted; its interrupt flag stays
+     * set.
      */
-    private boolean getsRoom(int itsBytes) {
+    private boolean acquire(int itsBytes) {
         int acquired = 0;
         try {
             operations.acquire();

@@ -35,13 +35,13 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         void failed(KvException why);
     }
 
-    private final Leg leg;
+    private final GroupLeg leg;
     private final Sink sink;
     private ClientCall<RangeRequest, RangeResponse> attempt;
     private RangePage newest;
     private boolean isAbandoned;
 
-    RangeCall(Leg leg, RangeRequest request, CallKind kind, Sink sink) {
+    RangeCall(GroupLeg leg, RangeRequest request, CallKind kind, Sink sink) {
         super(leg.group(), KvGrpc.getRangeMethod(), request, leg.machine(kind));
         this.leg = leg;
         this.sink = sink;
@@ -92,6 +92,6 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     @Override
     void failed(KvException why) {
-        if (newest != null || !leg.movesOn(why)) sink.failed(why);
+        if (newest != null || !leg.reroutes(why)) sink.failed(why);
     }
 }

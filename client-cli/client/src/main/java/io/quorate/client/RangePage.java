@@ -10,4 +10,4 @@ import java.util.List;
  * @param count how many keys the range holds, if the query only counts them; else 0
  */
 public record RangePage(Header header, List<KeyValue> kvs, boolean last, boolean more, long count)
-        implements Answer {}
+        implements CallResult {}

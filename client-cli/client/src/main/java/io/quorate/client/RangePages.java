@@ -25,7 +25,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
 
     private final long timeoutNanos;
-    private Routed<RangeCall> call;
+    private RoutedCall<RangeCall> call;
     private Optional<Signal> ahead = Optional.empty();
     private boolean pageIsWanted;
 
@@ -63,7 +63,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
         };
     }
 
-    void begin(Routed<RangeCall> begun) {
+    void begin(RoutedCall<RangeCall> begun) {
         call = begun;
         begun.begin();
     }
@@ -97,9 +97,9 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     }
 
     private Signal awaited() {
-        if (pageIsWanted) call.tell(range -> range.wantPage(timeoutNanos));
+        if (pageIsWanted) call.onCurrentLeg(range -> range.wantPage(timeoutNanos));
         pageIsWanted = false;
-        return Waiting.uninterruptibly(signals::take, call::cancelFromOutside);
+        return CallFutures.uninterruptibly(signals::take, call::cancelFromOutside);
     }
 
     /** Ends the range early; after its end it does nothing. */

@@ -7,4 +7,4 @@ import java.util.List;
  *
  * @param more whether the range holds more keys than the limit let through
  */
-public record RangeResult(Header header, List<KeyValue> kvs, boolean more) implements Answer {}
+public record RangeResult(Header header, List<KeyValue> kvs, boolean more) implements CallResult {}

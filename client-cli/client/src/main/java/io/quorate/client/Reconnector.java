@@ -22,14 +22,14 @@ final class Reconnector {
 
     private static final long HANDSHAKE_NANOS_MAX = 8 * HANDSHAKE_NANOS;
 
-    private final Core core;
+    private final ClientContext core;
     private final Endpoint endpoint;
     private final ManagedChannel channel;
     private long reconnectedNanos;
     private long paidUntilNanos;
     private boolean isWatching;
 
-    Reconnector(Core core, Endpoint endpoint, ManagedChannel channel, long nowNanos) {
+    Reconnector(ClientContext core, Endpoint endpoint, ManagedChannel channel, long nowNanos) {
         this.core = core;
         this.endpoint = endpoint;
         this.channel = channel;
@@ -38,7 +38,7 @@ final class Reconnector {
     }
 
     /** An attempt has failed. One that began on an earlier connection says nothing of this one. */
-    void failed(Group group, long beganNanos, long nowNanos) {
+    void failed(GroupContext group, long beganNanos, long nowNanos) {
         if (!group.routing().isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;
         if (!is(ConnectivityState.READY) || !core.routing().mayBeBalanced(endpoint)) return;
         long debtNanos = Math.max(0, paidUntilNanos - nowNanos);
@@ -56,7 +56,7 @@ final class Reconnector {
     }
 
     private void watch(long nanos, long sinceNanos) {
-        core.afterwards(
+        core.schedule(
                 nanos,
                 () -> {
                     isWatching = is(ConnectivityState.CONNECTING);

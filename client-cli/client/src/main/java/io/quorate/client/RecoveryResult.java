@@ -12,4 +12,4 @@ import java.util.List;
  */
 public record RecoveryResult(
         Header header, List<String> givenUp, List<String> remaining, List<String> awaited)
-        implements Answer {}
+        implements CallResult {}

@@ -18,67 +18,67 @@ import java.util.concurrent.TimeUnit;
  */
 final class Registration {
 
-    private final Core core;
-    private final Group group;
+    private final ClientContext core;
+    private final GroupContext group;
     private final Tenure tenure;
     private final Numbering numbering = new Numbering();
-    private volatile boolean isOver;
+    private volatile boolean isExpired;
 
-    Registration(Group group, long id, long ttlMs) {
+    Registration(GroupContext group, long id, long ttlMs) {
         this.core = group.core();
         this.group = group;
         this.tenure = new Tenure(id, TimeUnit.MILLISECONDS.toNanos(ttlMs));
     }
 
     /** Whether the registration has expired in the cluster. */
-    boolean isOver() {
-        return isOver;
+    boolean isExpired() {
+        return isExpired;
     }
 
     private void failed(KvException why) {
-        if (Tenure.isOver(why.reason())) isOver = true;
+        if (Tenure.isOver(why.reason())) isExpired = true;
     }
 
     /** Begins to renew the registration. */
-    Registration kept() {
-        keepAfter(tenure.pauseNanos());
+    Registration startRenewing() {
+        scheduleRenewal(tenure.pauseNanos());
         return this;
     }
 
-    private void keepAfter(long nanos) {
-        core.afterwards(nanos, this::keep);
+    private void scheduleRenewal(long nanos) {
+        core.schedule(nanos, this::renew);
     }
 
-    private void keep() {
+    private void renew() {
         var request = KeepClientRequest.newBuilder().setClientId(tenure.client()).build();
         long deadline = System.nanoTime() + tenure.patienceNanos();
         var machine = new CallMachine(group.routing(), CallKind.WRITE_ONCE, deadline);
         var method = ClientsGrpc.getKeepAliveMethod();
-        Completion<KeptResult> next =
+        Completion<RenewResult> next =
                 new Completion<>() {
                     @Override
-                    public void succeeded(KeptResult result) {
-                        kept();
+                    public void succeeded(RenewResult result) {
+                        startRenewing();
                     }
 
                     @Override
                     public void failed(KvException why) {
                         Registration.this.failed(why);
                         boolean hasGroupEnded = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-                        if (!isOver && !hasGroupEnded && !core.isClosed())
-                            keepAfter(tenure.againNanos());
+                        if (!isExpired && !hasGroupEnded && !core.isClosed())
+                            scheduleRenewal(tenure.againNanos());
                     }
                 };
-        core.used();
+        core.markUsed();
         new UnaryCall<>(group, method, request, machine, Registration::result, next)
-                .asUpkeep()
+                .asBackground()
                 .begin();
     }
 
-    private record KeptResult(Header header) implements Answer {}
+    private record RenewResult(Header header) implements CallResult {}
 
-    private static KeptResult result(io.quorate.v1.KeepClientResponse response) {
-        return new KeptResult(Wire.header(response.getHeader()));
+    private static RenewResult result(io.quorate.v1.KeepClientResponse response) {
+        return new RenewResult(Wire.header(response.getHeader()));
     }
 
     /**

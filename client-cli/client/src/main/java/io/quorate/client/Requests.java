@@ -19,7 +19,7 @@ final class Requests {
 
     private Requests() {}
 
-    static PutRequest put(RequestContext context, Bytes key, Bytes value, Life life) {
+    static PutRequest put(RequestContext context, Bytes key, Bytes value, KeyExpiry expiry) {
         checkKey(key);
         if (value.size() > Limits.VALUE_BYTES_MAX) {
             throw KvException.invalid(
@@ -29,8 +29,8 @@ final class Requests {
                 .setContext(context)
                 .setKey(key.byteString())
                 .setValue(value.byteString())
-                .setLease(life.lease())
-                .setTtlMs(TimeUnit.MILLISECONDS.convert(life.ttl()))
+                .setLease(expiry.lease())
+                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
                 .build();
     }
 

@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 /**
  * A put, delete or get in a quorum keyspace. Each attempt tells the member how much time is left.
  */
-final class RingCall<Q extends MessageLite, R, T extends Answer> extends UnaryCall<Q, R, T> {
+final class RingCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
 
     private final Supplier<Q> requests;
     private Optional<Header> receipt = Optional.empty();
 
     RingCall(
-            Leg leg,
+            GroupLeg leg,
             CallKind kind,
-            Verb<Q, R, T> verb,
+            KvMethod<Q, R, T> verb,
             Supplier<Q> requests,
             Completion<? super T> completion) {
         super(
@@ -43,7 +43,7 @@ final class RingCall<Q extends MessageLite, R, T extends Answer> extends UnaryCa
     void closed(Status status, Metadata trailers) {
         if (!status.isOk()) {
             receipt =
-                    Refusals.detail(status, trailers)
+                    ErrorDecoder.detail(status, trailers)
                             .filter(ErrorDetail::hasReceipt)
                             .map(detail -> Wire.header(detail.getReceipt()));
         }
@@ -52,7 +52,7 @@ final class RingCall<Q extends MessageLite, R, T extends Answer> extends UnaryCa
 
     @Override
     void failed(KvException why) {
-        receipt.ifPresent(why::answeredWith);
+        receipt.ifPresent(why::setRingHeader);
         super.failed(why);
     }
 }

@@ -14,22 +14,22 @@ import java.util.function.Supplier;
  * delete that read only when it arrived would remove what was written after its caller gave up.
  * Runs on the client's event loop.
  */
-final class RingDelete<Q extends MessageLite, R, T extends Answer>
-        implements Undertaking, Completion<T> {
+final class RingDelete<Q extends MessageLite, R, T extends CallResult>
+        implements LoopTask, Completion<T> {
 
-    private final Leg leg;
-    private final Verb<Q, R, T> verb;
+    private final GroupLeg leg;
+    private final KvMethod<Q, R, T> verb;
     private final RequestOptions options;
     private final Function<RequestContext, Q> requests;
     private final Completion<? super T> caller;
     private final Context callerContext = Context.current();
-    private volatile Undertaking call;
+    private volatile LoopTask call;
     private volatile boolean isCancelled;
     private long found;
 
     RingDelete(
-            Leg leg,
-            Verb<Q, R, T> verb,
+            GroupLeg leg,
+            KvMethod<Q, R, T> verb,
             RequestOptions options,
             Function<RequestContext, Q> requests,
             Completion<? super T> caller) {
@@ -41,7 +41,7 @@ final class RingDelete<Q extends MessageLite, R, T extends Answer>
         this.call = call(options.askingForContext(), this);
     }
 
-    private Undertaking call(RequestOptions with, Completion<? super T> end) {
+    private LoopTask call(RequestOptions with, Completion<? super T> end) {
         Supplier<Q> timed = () -> requests.apply(with.inRing(leg.deadlineNanos()));
         return new RingCall<>(leg, CallKind.WRITE, verb, timed, end);
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class RouteCheck {
 
     /** More than a minority of seven members has. */
-    static final int ANSWERS_MAX = 4;
+    static final int RESPONSES_MAX = 4;
 
     /** How long a call looks for a member that can confirm a route. */
     static final long SEARCH_NANOS = 1_000_000_000L;
@@ -21,7 +21,7 @@ final class RouteCheck {
     private final Routes routes;
     private Optional<KeyspaceRoute> newest = Optional.empty();
     private String keyspace = "";
-    private int answers;
+    private int responses;
     private long firstNanos;
 
     RouteCheck(Routes routes) {
@@ -29,13 +29,13 @@ final class RouteCheck {
     }
 
     /** The route to follow; empty if another member is to be asked. */
-    Optional<KeyspaceRoute> judge(long nowNanos, KeyspaceRoute route) {
+    Optional<KeyspaceRoute> decide(long nowNanos, KeyspaceRoute route) {
         boolean hasEnded = routes.hasEnded(route);
         if (!hasEnded && !route.getUnconfirmed()) return follow(route);
         if (!keyspace.equals(route.getKeyspace())) {
             keyspace = route.getKeyspace();
             newest = Optional.empty();
-            answers = 0;
+            responses = 0;
             firstNanos = nowNanos;
         }
         // Group 1 confirms the route to an ended group until it frees the name. Earlier releases
@@ -44,7 +44,7 @@ final class RouteCheck {
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);
         }
-        boolean searchesOn = ++answers < ANSWERS_MAX && nowNanos - firstNanos < SEARCH_NANOS;
+        boolean searchesOn = ++responses < RESPONSES_MAX && nowNanos - firstNanos < SEARCH_NANOS;
         return searchesOn ? Optional.empty() : newest.flatMap(this::follow);
     }
 
@@ -55,7 +55,7 @@ final class RouteCheck {
 
     /** Whether the call follows a route, which the client then remembers. */
     boolean learns(KeyspaceRoute route) {
-        Optional<KeyspaceRoute> followed = judge(System.nanoTime(), route);
+        Optional<KeyspaceRoute> followed = decide(System.nanoTime(), route);
         followed.ifPresent(routes::learn);
         return followed.isPresent();
     }

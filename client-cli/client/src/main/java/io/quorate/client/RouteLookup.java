@@ -24,11 +24,11 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
     private final Completion<Integer> found;
     private final long beganNanos = System.nanoTime();
     private int attempts;
-    private KeyspaceResponse answer = KeyspaceResponse.getDefaultInstance();
+    private KeyspaceResponse response = KeyspaceResponse.getDefaultInstance();
     private Optional<KeyspaceRoute> elsewhere = Optional.empty();
 
     RouteLookup(
-            Group first,
+            GroupContext first,
             String keyspace,
             ConsistencyLevel level,
             long deadlineNanos,
@@ -47,7 +47,7 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
     @Override
     DescribeKeyspaceRequest request() {
         boolean searchesOn =
-                ++attempts <= RouteCheck.ANSWERS_MAX
+                ++attempts <= RouteCheck.RESPONSES_MAX
                         && System.nanoTime() - beganNanos < RouteCheck.SEARCH_NANOS;
         if (!searchesOn) return super.request();
         var confirmed = RequestContext.newBuilder().setLevel(ConsistencyLevel.LINEARIZABLE);
@@ -56,12 +56,12 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     @Override
     void begun(ClientCall<DescribeKeyspaceRequest, KeyspaceResponse> newAttempt) {
-        answer = KeyspaceResponse.getDefaultInstance();
+        response = KeyspaceResponse.getDefaultInstance();
     }
 
     @Override
     public void onMessage(KeyspaceResponse message) {
-        answer = message;
+        response = message;
     }
 
     @Override
@@ -71,14 +71,14 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     @Override
     Input ended() {
-        if (!answer.hasHeader()) return UnaryCall.NO_ANSWER;
-        core().routing().met(answer.getHeader().getClusterId());
-        return new Input.Answered(answer.getHeader().getNode());
+        if (!response.hasHeader()) return UnaryCall.NO_RESPONSE;
+        core().routing().met(response.getHeader().getClusterId());
+        return new Input.Answered(response.getHeader().getNode());
     }
 
     @Override
     void succeeded() {
-        found.succeeded(Wire.group(answer.getKeyspace().getGroup()));
+        found.succeeded(Wire.group(response.getKeyspace().getGroup()));
     }
 
     /** A server that cannot describe keyspaces has no groups either. */

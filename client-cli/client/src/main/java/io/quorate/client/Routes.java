@@ -11,16 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The routing cache: the groups that a client knows, and which keyspace lives in which. Owned by the event loop. */
+/**
+ * The routing cache: the groups that a client knows, and which keyspace lives in which. Owned by
+ * the event loop.
+ */
 final class Routes {
 
     /** With so many names or groups, most have ended, and the client clears the cache. */
     private static final int REMEMBERED_MAX = 16_384;
 
-    private final Core core;
-    private final Group first;
-    private final Map<Integer, Group> others = new HashMap<>();
-    private final Map<String, Inquiry<Integer>> keyspaces = new HashMap<>();
+    private final ClientContext core;
+    private final GroupContext first;
+    private final Map<Integer, GroupContext> others = new HashMap<>();
+    private final Map<String, SharedLookup<Integer>> keyspaces = new HashMap<>();
 
     /** By the name of a keyspace: the last group that has ended with one of this name. */
     private final Map<String, Integer> ofEndedGroups = new HashMap<>();
@@ -28,21 +31,21 @@ final class Routes {
     private long clusterId;
     private long turns;
 
-    Routes(Core core, Routing ofFirst) {
+    Routes(ClientContext core, Routing ofFirst) {
         this.core = core;
-        this.first = new Group(core, Groups.FIRST, ofFirst);
+        this.first = new GroupContext(core, Groups.FIRST, ofFirst);
     }
 
     /** Group 1. May be called from any thread. */
-    Group first() {
+    GroupContext first() {
         return first;
     }
 
-    Group group(int number) {
+    GroupContext group(int number) {
         return number == Groups.FIRST ? first : others.computeIfAbsent(number, this::met);
     }
 
-    private Group met(int number) {
+    private GroupContext met(int number) {
         Consumer<LeaderHint> log =
                 leader -> {
                     if (!others.containsKey(number) || group(number).isRing()) return;
@@ -52,10 +55,10 @@ final class Routes {
                             leader.node(),
                             leader.address());
                 };
-        return new Group(core, number, first.routing().forAnotherGroup(log));
+        return new GroupContext(core, number, first.routing().forAnotherGroup(log));
     }
 
-    /** The next {@link Leg#turn}. */
+    /** The next {@link GroupLeg#turn}. */
     long nextTurn() {
         return ++turns;
     }
@@ -66,25 +69,27 @@ final class Routes {
     }
 
     /** The group of a keyspace. Looking it up needs no majority. */
-    Inquiry<Integer> of(String keyspace) {
-        forgetOutdated();
+    SharedLookup<Integer> of(String keyspace) {
+        purgeOutdated();
         return keyspaces.computeIfAbsent(keyspace, name -> lookUp(name, ConsistencyLevel.EVENTUAL));
     }
 
     /** The group of a keyspace, whatever the client remembers. */
-    Inquiry<Integer> confirmed(String keyspace) {
+    SharedLookup<Integer> confirmed(String keyspace) {
         return lookUp(keyspace, ConsistencyLevel.LINEARIZABLE);
     }
 
-    private Inquiry<Integer> lookUp(String keyspace, ConsistencyLevel level) {
-        return new Inquiry<>(
+    private SharedLookup<Integer> lookUp(String keyspace, ConsistencyLevel level) {
+        return new SharedLookup<>(
                 core,
-                (deadline, answer) ->
-                        new RouteLookup(first, keyspace, level, deadline, answer).asUpkeep().run());
+                (deadline, response) ->
+                        new RouteLookup(first, keyspace, level, deadline, response)
+                                .asBackground()
+                                .run());
     }
 
     /** A cluster that replaces this one, as after a restore, may number its groups otherwise. */
-    private void forgetOutdated() {
+    private void purgeOutdated() {
         long now = first.routing().clusterId();
         boolean isReplaced = clusterId != 0 && clusterId != now;
         clusterId = now;
@@ -108,16 +113,16 @@ final class Routes {
     }
 
     /** A group does not hold a keyspace. */
-    void forget(String keyspace, int group) {
-        if (known(keyspace).equals(Optional.of(group))) of(keyspace).forget();
+    void invalidate(String keyspace, int group) {
+        if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
         if (group == Groups.FIRST) return;
         ofEndedGroups.merge(keyspace, group, Math::max);
-        Optional.ofNullable(others.remove(group)).ifPresent(Group::markAsEnded);
+        Optional.ofNullable(others.remove(group)).ifPresent(GroupContext::markAsEnded);
     }
 
     /** This client has deleted a keyspace. */
     void deleted(String keyspace) {
-        known(keyspace).ifPresent(group -> forget(keyspace, group));
+        known(keyspace).ifPresent(group -> invalidate(keyspace, group));
     }
 
     /** Whether a route leads to a group that has ended. No later group gets a lower number. */
@@ -133,6 +138,6 @@ final class Routes {
 
     void close() {
         first.close();
-        List.copyOf(others.values()).forEach(Group::close);
+        List.copyOf(others.values()).forEach(GroupContext::close);
     }
 }

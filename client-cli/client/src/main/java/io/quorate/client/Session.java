@@ -32,21 +32,21 @@ public final class Session implements Kv {
     private final KvClient client;
     private final Set<Guarantee> guarantees;
     private final AtomicReference<Floors> floors;
-    private final KnownContexts contexts;
+    private final KeyContextCache contexts;
 
     Session(KvClient client, Token token, Set<Guarantee> guarantees) {
         this(
                 client,
                 EnumSet.copyOf(guarantees),
                 new AtomicReference<>(token.floors()),
-                new KnownContexts());
+                new KeyContextCache());
     }
 
     private Session(
             KvClient client,
             Set<Guarantee> guarantees,
             AtomicReference<Floors> floors,
-            KnownContexts contexts) {
+            KeyContextCache contexts) {
         this.client = client;
         this.guarantees = guarantees;
         this.floors = floors;
@@ -97,8 +97,8 @@ public final class Session implements Kv {
                 client.options().withConsistency(Consistency.session(token(), guarantees)));
     }
 
-    private void read(Answer answer) {
-        readAt(answer.header());
+    private void read(CallResult response) {
+        readAt(response.header());
     }
 
     private void readAt(Header header) {
@@ -115,9 +115,9 @@ public final class Session implements Kv {
         contexts.shown(client.options().keyspace(), kvs);
     }
 
-    private void wrote(Answer answer) {
-        if (answer.header().quorum().isPresent()) inRing(answer.header());
-        else wroteAt(answer.header().place());
+    private void wrote(CallResult response) {
+        if (response.header().quorum().isPresent()) inRing(response.header());
+        else wroteAt(response.header().place());
     }
 
     private void wroteAt(Floors.Place made) {
@@ -143,13 +143,13 @@ public final class Session implements Kv {
     }
 
     /** Makes a call for one key, and also records its context. */
-    private <T extends Answer> CompletableFuture<T> keyed(
-            Bytes key, Consumer<T> note, BiFunction<Calls, Completion<T>, Undertaking> call) {
+    private <T extends CallResult> CompletableFuture<T> keyed(
+            Bytes key, Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         String keyspace = client.options().keyspace();
         Supplier<Optional<Integer>> group = () -> client.core.routes().known(keyspace);
         return noted(
                 note,
-                (calls, end) -> call.apply(calls, contexts.noting(keyspace, key, group, end)));
+                (calls, end) -> call.apply(calls, contexts.recording(keyspace, key, group, end)));
     }
 
     private KeyContext seen(Bytes key) {
@@ -157,11 +157,11 @@ public final class Session implements Kv {
     }
 
     /** Makes a call with the session's current token, and records its result in the session. */
-    private <T extends Answer> CompletableFuture<T> noted(
-            Consumer<T> note, BiFunction<Calls, Completion<T>, Undertaking> call) {
+    private <T extends CallResult> CompletableFuture<T> noted(
+            Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         Floors sent = floors.get();
-        Consumer<T> noted = note.andThen(answer -> forgetEnded(sent, answer.header()));
-        return Waiting.begun(future -> call.apply(now().calls, noting(noted, future)));
+        Consumer<T> noted = note.andThen(response -> forgetEnded(sent, response.header()));
+        return CallFutures.start(future -> call.apply(now().calls, noting(noted, future)));
     }
 
     /** A member takes floors only out of a token that is full. */
@@ -175,7 +175,8 @@ public final class Session implements Kv {
     /**
      * Raises the floors before the caller gets the result, so that its next call already uses them.
      */
-    private <T extends Answer> Completion<T> noting(Consumer<T> note, Completion<? super T> then) {
+    private <T extends CallResult> Completion<T> noting(
+            Consumer<T> note, Completion<? super T> then) {
         return new Completion<>() {
             @Override
             public void succeeded(T result) {
@@ -205,41 +206,41 @@ public final class Session implements Kv {
 
     @Override
     public PutResult put(Bytes key, Bytes value, KeyContext seen) {
-        return client.await(() -> put(key, value, seen, () -> Life.WITHOUT_END));
+        return client.await(() -> put(key, value, seen, () -> KeyExpiry.NEVER));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen) {
-        return client.userFuture(put(key, value, seen, () -> Life.WITHOUT_END));
+        return client.userFuture(put(key, value, seen, () -> KeyExpiry.NEVER));
     }
 
     @Override
     public PutResult put(Bytes key, Bytes value, long lease) {
-        return client.await(() -> put(key, value, seen(key), () -> Life.of(lease)));
+        return client.await(() -> put(key, value, seen(key), () -> KeyExpiry.of(lease)));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, long lease) {
-        return client.userFuture(put(key, value, seen(key), () -> Life.of(lease)));
+        return client.userFuture(put(key, value, seen(key), () -> KeyExpiry.of(lease)));
     }
 
     @Override
     public PutResult put(Bytes key, Bytes value, Duration ttl) {
-        return client.await(() -> put(key, value, seen(key), () -> Life.of(ttl)));
+        return client.await(() -> put(key, value, seen(key), () -> KeyExpiry.of(ttl)));
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl) {
-        return client.userFuture(put(key, value, seen(key), () -> Life.of(ttl)));
+        return client.userFuture(put(key, value, seen(key), () -> KeyExpiry.of(ttl)));
     }
 
     /** A time to live that is out of bounds fails the future. */
     private CompletableFuture<PutResult> put(
-            Bytes key, Bytes value, KeyContext seen, Supplier<Life> life) {
+            Bytes key, Bytes value, KeyContext seen, Supplier<KeyExpiry> expiry) {
         return keyed(
                 key,
                 this::wrote,
-                (calls, end) -> calls.replacing(seen).put(key, value, life.get(), end));
+                (calls, end) -> calls.replacing(seen).put(key, value, expiry.get(), end));
     }
 
     @Override

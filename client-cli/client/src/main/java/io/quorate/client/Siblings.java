@@ -8,7 +8,7 @@ import java.util.List;
  * @param values none if the key does not exist; several after writes that did not know of each
  *     other
  */
-public record Siblings(Header header, List<Bytes> values) implements Answer {
+public record Siblings(Header header, List<Bytes> values) implements CallResult {
 
     /** With it, a write replaces all these values. */
     public KeyContext context() {

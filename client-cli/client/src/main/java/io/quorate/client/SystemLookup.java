@@ -23,7 +23,7 @@ final class SystemLookup {
 
     static final SystemLookup GETENT = new SystemLookup(Path.of("/usr/bin/getent"));
 
-    private static final long PATIENCE_SECONDS = 1;
+    private static final long TIMEOUT_SECONDS = 1;
 
     /** Each address has a line for each kind of socket. */
     private static final Pattern LINE =
@@ -42,7 +42,7 @@ final class SystemLookup {
         if (!Files.isExecutable(program)) return List.of();
         try {
             List<InetAddress> found = new ArrayList<>();
-            for (Matcher line = LINE.matcher(ask(host)); line.find(); ) {
+            for (Matcher line = LINE.matcher(runProgram(host)); line.find(); ) {
                 found.add(InetAddress.getByName(line.group(1)));
             }
             found.sort(Comparator.comparing(address -> !isPreferred(address)));
@@ -61,16 +61,16 @@ final class SystemLookup {
                 == Boolean.getBoolean("java.net.preferIPv6Addresses");
     }
 
-    private String ask(String host) throws IOException, InterruptedException {
-        Process asked =
+    private String runProgram(String host) throws IOException, InterruptedException {
+        Process process =
                 new ProcessBuilder(program.toString(), "ahosts", host)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-        try (InputStream answer = asked.getInputStream()) {
-            if (!asked.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) return "";
-            return new String(answer.readAllBytes(), StandardCharsets.US_ASCII);
+        try (InputStream output = process.getInputStream()) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) return "";
+            return new String(output.readAllBytes(), StandardCharsets.US_ASCII);
         } finally {
-            asked.destroyForcibly();
+            process.destroyForcibly();
         }
     }
 }

@@ -7,4 +7,4 @@ package io.quorate.client;
  * @param manifest the list of the snapshot's files, in the format of docs/snapshots.md. Its SHA-256
  *     is the snapshot's name
  */
-public record TakenSnapshot(Header header, Bytes manifest) implements Answer {}
+public record TakenSnapshot(Header header, Bytes manifest) implements CallResult {}

@@ -20,18 +20,18 @@ final class TimerWheel {
 
     /** One timer; it is in the wheel while it is armed. */
     static final class Timer {
-        private final Sleeper sleeper;
+        private final Task task;
         private long dueTick;
         private Timer previous;
         private Timer next;
 
-        Timer(Sleeper sleeper) {
-            this.sleeper = sleeper;
+        Timer(Task task) {
+            this.task = task;
         }
     }
 
     /** Something that a timer wakes. */
-    interface Sleeper {
+    interface Task {
 
         /** The time has come. The timer is disarmed. */
         void elapsed(long nowNanos);
@@ -80,10 +80,10 @@ final class TimerWheel {
     }
 
     /** All tasks with an armed timer. */
-    List<Sleeper> sleepers() {
-        var all = new ArrayList<Sleeper>();
+    List<Task> tasks() {
+        var all = new ArrayList<Task>();
         for (Timer head : heads) {
-            for (Timer timer = head.next; timer != head; timer = timer.next) all.add(timer.sleeper);
+            for (Timer timer = head.next; timer != head; timer = timer.next) all.add(timer.task);
         }
         return all;
     }
@@ -120,7 +120,7 @@ final class TimerWheel {
         for (Timer timer : due) {
             if (timer.next == null || timer.dueTick > reached) continue;
             disarm(timer);
-            timer.sleeper.elapsed(now);
+            timer.task.elapsed(now);
         }
     }
 }

@@ -5,4 +5,4 @@ package io.quorate.client;
  *
  * @param leader the new leader's id; empty if the member that answers does not know it yet
  */
-public record TransferResult(Header header, String leader) implements Answer {}
+public record TransferResult(Header header, String leader) implements CallResult {}

@@ -26,7 +26,7 @@ public enum Transport {
     /** A socket that is not connected yet. */
     Channel socket() {
         Channel socket = isEpoll() ? new EpollSocketChannel() : new NioSocketChannel();
-        socket.pipeline().addFirst(new GatheredWrites());
+        socket.pipeline().addFirst(new WriteCoalescer());
         return socket;
     }
 }

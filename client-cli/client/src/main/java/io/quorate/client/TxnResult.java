@@ -10,7 +10,7 @@ import java.util.Optional;
  *     nothing, the one that it read
  * @param branch the list of operations that the cluster ran, with their results
  */
-public record TxnResult(Header header, Branch branch) implements Answer {
+public record TxnResult(Header header, Branch branch) implements CallResult {
 
     /** Whether all compares held. */
     public boolean succeeded() {

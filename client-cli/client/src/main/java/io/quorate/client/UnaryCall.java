@@ -11,10 +11,10 @@ import io.quorate.client.core.Sent;
 import java.util.function.Function;
 
 /** A call with one response. */
-sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<Q, R>
+sealed class UnaryCall<Q extends MessageLite, R, T extends CallResult> extends Call<Q, R>
         permits MemberCall, RingCall {
 
-    static final Input NO_ANSWER = new Input.Broken(Sent.MAYBE, "an empty answer");
+    static final Input NO_RESPONSE = new Input.Broken(Sent.MAYBE, "an empty answer");
 
     private final Function<R, T> reader;
     private final Completion<? super T> completion;
@@ -22,7 +22,7 @@ sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<
     private ConflictException conflict;
 
     UnaryCall(
-            Group group,
+            GroupContext group,
             MethodDescriptor<Q, R> method,
             Q request,
             CallMachine machine,
@@ -50,7 +50,7 @@ sealed class UnaryCall<Q extends MessageLite, R, T extends Answer> extends Call<
 
     @Override
     Input ended() {
-        if (result == null && conflict == null) return NO_ANSWER;
+        if (result == null && conflict == null) return NO_RESPONSE;
         Header header = conflict == null ? result.header() : conflict.siblings().header();
         core().routing().met(header.clusterId());
         return new Input.Answered(header.node());

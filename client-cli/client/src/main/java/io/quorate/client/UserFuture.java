@@ -15,15 +15,18 @@ import java.util.function.Consumer;
  */
 final class UserFuture<T> extends CompletableFuture<T> {
 
-    private final Core core;
+    private final ClientContext core;
     private final CompletableFuture<T> source;
     private final Consumer<T> unwanted;
     private Optional<Throwable> caller;
     private Optional<CompletableFuture<Object>> either = Optional.empty();
-    private volatile boolean isAskedFor;
+    private volatile boolean isObserved;
 
     private UserFuture(
-            Core core, CompletableFuture<T> source, Consumer<T> unwanted, Throwable caller) {
+            ClientContext core,
+            CompletableFuture<T> source,
+            Consumer<T> unwanted,
+            Throwable caller) {
         this.core = core;
         this.source = source;
         this.unwanted = unwanted;
@@ -31,7 +34,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /** The future for the user, in place of the one that the event loop completes. */
-    static <T> UserFuture<T> of(Core core, CompletableFuture<T> source) {
+    static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source) {
         return of(core, source, new Throwable());
     }
 
@@ -41,7 +44,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
      * @param caller has the stack for a failure, because taking the stack for each call would cost
      *     too much
      */
-    static <T> UserFuture<T> of(Core core, CompletableFuture<T> source, Throwable caller) {
+    static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source, Throwable caller) {
         return new UserFuture<>(core, source, result -> {}, caller).begun();
     }
 
@@ -52,15 +55,16 @@ final class UserFuture<T> extends CompletableFuture<T> {
      *
      * @param unwanted gets a result that comes after that
      */
-    static <T> UserFuture<T> of(Core core, CompletableFuture<T> source, Consumer<T> unwanted) {
+    static <T> UserFuture<T> of(
+            ClientContext core, CompletableFuture<T> source, Consumer<T> unwanted) {
         var future = new UserFuture<>(core, source, unwanted, new Throwable()).begun();
-        Waiting.then(future, (result, why) -> source.cancel(false));
+        CallFutures.then(future, (result, why) -> source.cancel(false));
         return future;
     }
 
     private UserFuture<T> begun() {
         if (source.isDone()) follow();
-        else Waiting.then(source, (result, why) -> sourceIsDone());
+        else CallFutures.then(source, (result, why) -> sourceIsDone());
         return this;
     }
 
@@ -74,7 +78,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     private void trace() {
         Optional<Throwable> stack = caller;
         if (stack.isEmpty() || !source.isCompletedExceptionally()) return;
-        Waiting.then(
+        CallFutures.then(
                 source,
                 (result, why) -> {
                     Throwable cause = why instanceof CompletionException ? why.getCause() : why;
@@ -85,11 +89,11 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Whether the user has waited for the result, has added a stage to it, has checked whether it is
-     * a failure, or has cancelled it.
+     * Whether the user has waited for the result, has added a stage to it, has checked whether it
+     * is a failure, or has cancelled it.
      */
-    boolean isAskedFor() {
-        return isAskedFor || getNumberOfDependents() > 0;
+    boolean isObserved() {
+        return isObserved || getNumberOfDependents() > 0;
     }
 
     /** Whether a stage or a thread waits for this future now. */
@@ -101,14 +105,14 @@ final class UserFuture<T> extends CompletableFuture<T> {
     /** Java calls this for each stage that is added to this future. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        isAskedFor = true;
+        isObserved = true;
         return new CompletableFuture<>();
     }
 
     /** Completes this with the result of the source. */
     private void follow() {
-        if (getNumberOfDependents() > 0) isAskedFor = true;
-        Waiting.then(
+        if (getNumberOfDependents() > 0) isObserved = true;
+        CallFutures.then(
                 source,
                 (result, why) -> {
                     if (why != null) super.completeExceptionally(why);
@@ -132,7 +136,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T join() {
-        isAskedFor = true;
+        isObserved = true;
         if (!isDone()) either().join();
         trace();
         return super.isDone() ? super.join() : source.join();
@@ -140,7 +144,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        isAskedFor = true;
+        isObserved = true;
         if (!isDone()) either().get();
         trace();
         return super.isDone() ? super.get() : source.get();
@@ -149,7 +153,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     @Override
     public T get(long timeout, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        isAskedFor = true;
+        isObserved = true;
         if (!isDone()) either().get(timeout, unit);
         trace();
         return super.isDone() ? super.get() : source.get();
@@ -157,7 +161,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
 
     @Override
     public T getNow(T absent) {
-        isAskedFor = true;
+        isObserved = true;
         return super.isDone() ? super.getNow(absent) : source.getNow(absent);
     }
 
@@ -184,7 +188,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
 
     @Override
     public boolean isCompletedExceptionally() {
-        isAskedFor = true;
+        isObserved = true;
         return super.isDone()
                 ? super.isCompletedExceptionally()
                 : source.isCompletedExceptionally();
@@ -213,7 +217,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         if (isDone()) return isCancelled();
         boolean isCancelled = super.cancel(mayInterruptIfRunning);
         if (isCancelled) {
-            isAskedFor = true;
+            isObserved = true;
             source.cancel(mayInterruptIfRunning);
         }
         return isCancelled;

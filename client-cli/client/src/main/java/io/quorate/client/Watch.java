@@ -22,10 +22,10 @@ public final class Watch implements AutoCloseable {
     }
 
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
-    private final Backlog backlog = new Backlog();
+    private final WatchBacklog backlog = new WatchBacklog();
     private final CountDownLatch hasBegun = new CountDownLatch(1);
 
-    private Routed<WatchCall> call;
+    private RoutedCall<WatchCall> call;
     private Optional<KvException> end = Optional.empty();
 
     WatchCall.Sink sink() {
@@ -38,8 +38,8 @@ public final class Watch implements AutoCloseable {
             }
 
             @Override
-            public boolean hasRoom() {
-                return backlog.hasRoom();
+            public boolean hasCapacity() {
+                return backlog.hasCapacity();
             }
 
             @Override
@@ -50,14 +50,14 @@ public final class Watch implements AutoCloseable {
         };
     }
 
-    void begin(Routed<WatchCall> begun) {
+    void begin(RoutedCall<WatchCall> begun) {
         call = begun;
         begun.begin();
     }
 
     /** Waits until the watch shows every later change, or has ended. */
     void awaitBegin() {
-        Waiting.uninterruptibly(
+        CallFutures.uninterruptibly(
                 () -> {
                     hasBegun.await();
                     return this;
@@ -73,7 +73,7 @@ public final class Watch implements AutoCloseable {
      */
     public WatchUpdate next() {
         if (end.isPresent()) throw end.get().thrownHere();
-        return taken(Waiting.uninterruptibly(signals::take, call::cancelFromOutside));
+        return taken(CallFutures.uninterruptibly(signals::take, call::cancelFromOutside));
     }
 
     /**
@@ -81,14 +81,14 @@ public final class Watch implements AutoCloseable {
      *
      * @throws KvException as {@link #next}
      */
-    public Optional<WatchUpdate> poll(Duration patience) {
+    public Optional<WatchUpdate> poll(Duration timeout) {
         if (end.isPresent()) throw end.get().thrownHere();
         Optional<Signal> signal =
-                Waiting.uninterruptibly(
+                CallFutures.uninterruptibly(
                         () ->
                                 Optional.ofNullable(
                                         signals.poll(
-                                                TimeUnit.NANOSECONDS.convert(patience),
+                                                TimeUnit.NANOSECONDS.convert(timeout),
                                                 TimeUnit.NANOSECONDS)),
                         call::cancelFromOutside);
         return signal.map(this::taken);
@@ -100,7 +100,7 @@ public final class Watch implements AutoCloseable {
             throw ended.why().thrownHere();
         }
         WatchUpdate update = ((Signal.Update) signal).update();
-        if (backlog.makesRoom(update)) call.tell(WatchCall::roomMayBe);
+        if (backlog.remove(update)) call.onCurrentLeg(WatchCall::resume);
         return update;
     }
 

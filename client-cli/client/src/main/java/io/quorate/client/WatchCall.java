@@ -23,7 +23,7 @@ import java.util.Optional;
  * last one, so a caller that takes nothing delays only its own stream. Runs on the client's event
  * loop.
  */
-final class WatchCall implements Undertaking, TimerWheel.Sleeper {
+final class WatchCall implements LoopTask, TimerWheel.Task {
 
     /** Takes what the watch shows, on the event loop. */
     interface Sink {
@@ -32,7 +32,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         void updated(WatchUpdate update);
 
         /** Whether there is capacity for one more response. */
-        boolean hasRoom();
+        boolean hasCapacity();
 
         /** The watch has ended. */
         void ended(KvException why);
@@ -41,8 +41,8 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     private static final WatchInput<KeyChange> CUT_SHORT =
             new WatchInput.Broken<>("the stream ended");
 
-    private final Core core;
-    private final Leg leg;
+    private final ClientContext core;
+    private final GroupLeg leg;
     private final RouteCheck routeCheck;
     private final WatchRequest request;
     private final WatchMachine<KeyChange> machine;
@@ -56,13 +56,14 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     private long existedAt;
 
     /** A watch with a client's options. */
-    static Routed<WatchCall> of(Core core, RequestOptions options, WatchQuery query, Sink sink) {
+    static RoutedCall<WatchCall> of(
+            ClientContext core, RequestOptions options, WatchQuery query, Sink sink) {
         return of(core, options, query, sink, Long.MAX_VALUE);
     }
 
     /** A watch of the changes after a read, which ends if the keyspace is no longer the same. */
-    static Routed<WatchCall> after(
-            Header read, Core core, RequestOptions options, WatchQuery query, Sink sink) {
+    static RoutedCall<WatchCall> after(
+            Header read, ClientContext core, RequestOptions options, WatchQuery query, Sink sink) {
         return of(
                 core,
                 options.withGroup(read.group()),
@@ -71,19 +72,24 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
                 read.revision());
     }
 
-    private static Routed<WatchCall> of(
-            Core core, RequestOptions options, WatchQuery query, Sink sink, long existedAt) {
+    private static RoutedCall<WatchCall> of(
+            ClientContext core,
+            RequestOptions options,
+            WatchQuery query,
+            Sink sink,
+            long existedAt) {
         WatchRequest request = WatchWire.request(query, options.context());
-        return new Routed<>(
+        return new RoutedCall<>(
                 core,
                 options,
-                Aim.GUESSED,
+                RoutingMode.GUESSED,
                 Optional.empty(),
                 leg -> new WatchCall(leg, query, request, sink, existedAt),
                 sink::ended);
     }
 
-    private WatchCall(Leg leg, WatchQuery query, WatchRequest request, Sink sink, long existedAt) {
+    private WatchCall(
+            GroupLeg leg, WatchQuery query, WatchRequest request, Sink sink, long existedAt) {
         this.existedAt = existedAt;
         this.core = leg.group().core();
         this.leg = leg;
@@ -107,7 +113,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     public void run() {
         if (core.isClosed()) {
             sink.ended(KvException.notDone(Reason.CANCELLED, "the client is closed"));
-        } else if (!core.admits()) {
+        } else if (!core.tryAdmit()) {
             sink.ended(
                     KvException.overloaded(
                             "this client already has its maximum of outstanding calls"));
@@ -128,9 +134,9 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     }
 
     /** The caller has taken something: there may be capacity again. */
-    void roomMayBe() {
-        if (stream.isEmpty() || stream.get().isAsking || !sink.hasRoom()) return;
-        stream.get().ask();
+    void resume() {
+        if (stream.isEmpty() || stream.get().isRequesting || !sink.hasCapacity()) return;
+        stream.get().requestNext();
         step(new WatchInput.Listening<>());
     }
 
@@ -150,8 +156,8 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
 
     /** While the client asks for no response, the machine must not take the stream for silent. */
     private void arm(long now) {
-        boolean isHeldUp = stream.filter(Stream::isHeldUp).isPresent();
-        if (isHeldUp) core.wheel().disarm(timer);
+        boolean isPaused = stream.filter(Stream::isPaused).isPresent();
+        if (isPaused) core.wheel().disarm(timer);
         else core.wheel().arm(timer, now, machine.dueNanos());
     }
 
@@ -169,7 +175,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
             core.callEnded();
             KvException why = KvException.of(fail.failure());
             // A watch that has begun ends with its keyspace, whatever takes the name.
-            if (hasBegun || !leg.movesOn(why)) sink.ended(why);
+            if (hasBegun || !leg.reroutes(why)) sink.ended(why);
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
         }
@@ -180,8 +186,8 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     }
 
     private void open(long now, Endpoint to, long from) {
-        WatchLane lane = core.links(to).forWatch(now);
-        var opened = new Stream(lane, lane.link().isReady(now), now);
+        WatchConnection connection = core.links(to).forWatch(now);
+        var opened = new Stream(connection, connection.link().isReady(now), now);
         stream = Optional.of(opened);
         opened.begin(request.toBuilder().setFromRevision(from).build());
     }
@@ -197,19 +203,23 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
     /** One stream of the watch. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
 
-        private final WatchLane lane;
-        private final boolean leftAtOnce;
+        private final WatchConnection connection;
+        private final boolean sentImmediately;
         private final long beganNanos;
         private final Link.StreamWatch watch = new Link.StreamWatch();
         private final ClientCall<WatchRequest, WatchResponse> call;
-        private boolean isAsking;
-        private boolean hasSpoken;
+        private boolean isRequesting;
+        private boolean hasResponded;
 
-        Stream(WatchLane lane, boolean leftAtOnce, long beganNanos) {
+        Stream(WatchConnection connection, boolean sentImmediately, long beganNanos) {
             this.beganNanos = beganNanos;
-            this.lane = lane;
-            this.leftAtOnce = leftAtOnce;
-            this.call = lane.link().channel().newCall(WatchGrpc.getWatchMethod(), watch.watching());
+            this.connection = connection;
+            this.sentImmediately = sentImmediately;
+            this.call =
+                    connection
+                            .link()
+                            .channel()
+                            .newCall(WatchGrpc.getWatchMethod(), watch.watching());
         }
 
         private boolean isOld() {
@@ -217,35 +227,35 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         }
 
         void begin(WatchRequest asked) {
-            lane.began();
+            connection.began();
             call.start(this, leg.group().headers(machine.clusterId()));
-            ask();
+            requestNext();
             call.sendMessage(asked);
             call.halfClose();
         }
 
-        void ask() {
-            isAsking = true;
+        void requestNext() {
+            isRequesting = true;
             call.request(1);
         }
 
-        boolean isHeldUp() {
-            return hasSpoken && !isAsking;
+        boolean isPaused() {
+            return hasResponded && !isRequesting;
         }
 
         void abandon() {
-            lane.link().abandon(call);
+            connection.link().abandon(call);
         }
 
         Sent sent() {
-            return leftAtOnce || watch.isStreamCreated() ? Sent.MAYBE : Sent.NEVER;
+            return sentImmediately || watch.isStreamCreated() ? Sent.MAYBE : Sent.NEVER;
         }
 
         @Override
         public void onMessage(WatchResponse message) {
             if (isOld()) return;
-            isAsking = false;
-            hasSpoken = true;
+            isRequesting = false;
+            hasResponded = true;
             hasBegun = true;
             if (message.getKeyspaceCreatedRevision() > existedAt) {
                 stream = Optional.empty();
@@ -258,7 +268,7 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
             existedAt = Math.min(existedAt, message.getHeader().getRevision());
             node = message.getHeader().getNode();
             core.routing().met(message.getHeader().getClusterId());
-            if (sink.hasRoom()) ask();
+            if (sink.hasCapacity()) requestNext();
             step(WatchWire.arrived(message));
         }
 
@@ -272,14 +282,16 @@ final class WatchCall implements Undertaking, TimerWheel.Sleeper {
         }
 
         private void closed(Status status, Metadata trailers) {
-            lane.ended();
+            connection.ended();
             if (isOld()) return;
             stream = Optional.empty();
             step(
                     status.isOk()
                             ? CUT_SHORT
-                            : refusal(Refusals.read(status, trailers, sent(), routeCheck::learns)));
-            lane.link().failed(leg.group(), beganNanos, System.nanoTime());
+                            : refusal(
+                                    ErrorDecoder.read(
+                                            status, trailers, sent(), routeCheck::learns)));
+            connection.link().failed(leg.group(), beganNanos, System.nanoTime());
         }
     }
 }

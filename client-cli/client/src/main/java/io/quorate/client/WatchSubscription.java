@@ -4,14 +4,14 @@ package io.quorate.client;
 public final class WatchSubscription implements AutoCloseable {
 
     private final WatchListener listener;
-    private final Teller teller;
-    private final Backlog backlog = new Backlog();
-    private volatile Routed<WatchCall> call;
+    private final ListenerDispatcher dispatcher;
+    private final WatchBacklog backlog = new WatchBacklog();
+    private volatile RoutedCall<WatchCall> call;
 
-    WatchSubscription(Core core, WatchListener listener) {
+    WatchSubscription(ClientContext core, WatchListener listener) {
 
         this.listener = listener;
-        this.teller = new Teller(core.callbacks(), listener::ended, this::close);
+        this.dispatcher = new ListenerDispatcher(core.callbacks(), listener::ended, this::close);
     }
 
     WatchCall.Sink sink() {
@@ -19,27 +19,27 @@ public final class WatchSubscription implements AutoCloseable {
             @Override
             public void updated(WatchUpdate update) {
                 backlog.add(update);
-                teller.tell(() -> show(update));
+                dispatcher.dispatch(() -> deliver(update));
             }
 
             @Override
-            public boolean hasRoom() {
-                return backlog.hasRoom();
+            public boolean hasCapacity() {
+                return backlog.hasCapacity();
             }
 
             @Override
             public void ended(KvException why) {
-                teller.end(why);
+                dispatcher.end(why);
             }
         };
     }
 
-    private void show(WatchUpdate update) {
+    private void deliver(WatchUpdate update) {
         listener.updated(update);
-        if (backlog.makesRoom(update)) call.tell(WatchCall::roomMayBe);
+        if (backlog.remove(update)) call.onCurrentLeg(WatchCall::resume);
     }
 
-    void begin(Routed<WatchCall> begun) {
+    void begin(RoutedCall<WatchCall> begun) {
         call = begun;
         begun.begin();
     }

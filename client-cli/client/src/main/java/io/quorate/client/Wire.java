@@ -109,8 +109,8 @@ final class Wire {
         return new LeaseList(header(response.getHeader()), List.copyOf(response.getLeasesList()));
     }
 
-    static Registered registered(RegisterClientResponse response) {
-        return new Registered(
+    static RegisterResult registered(RegisterClientResponse response) {
+        return new RegisterResult(
                 header(response.getHeader()), response.getClientId(), response.getTtlMs());
     }
 

@@ -4,6 +4,6 @@
  *
  * <p>Start reading at {@link io.quorate.client.KvClient}. The rules are in {@code client.core};
  * {@code Call} carries them out. All calls of a client run on its one event loop, and users' code
- * runs elsewhere: {@code UserFuture} and {@code Teller} ensure that.
+ * runs elsewhere: {@code UserFuture} and {@code ListenerDispatcher} ensure that.
  */
 package io.quorate.client;

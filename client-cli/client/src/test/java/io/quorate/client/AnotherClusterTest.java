@@ -79,7 +79,7 @@ final class AnotherClusterTest extends ClientCases {
 
     /** As after a restore from a snapshot: it is another cluster, and the one that is meant. */
     @Test
-    void aClusterThatTookThePlaceOfOneIsGoneOnWith() {
+    void theClientAdoptsAReplacementCluster() {
         KvClient client = client(Duration.ofSeconds(20), List.of(cluster.member(1).address()));
         client.put(KEY, VALUE);
         cluster.member(1).becomeOf(OTHER_ID);

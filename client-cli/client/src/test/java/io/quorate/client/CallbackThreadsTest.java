@@ -35,7 +35,7 @@ final class CallbackThreadsTest {
 
     /** However many threads are blocked, code that waits gets one more the next time. */
     @Test
-    void oneLookAddsOneThread() throws InterruptedException {
+    void oneCheckAddsOneThread() throws InterruptedException {
         for (int i = 0; i < 10; i++) {
             CountDownLatch begun = blocked();
             while (begun.getCount() > 0) look();

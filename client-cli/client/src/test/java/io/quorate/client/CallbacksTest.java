@@ -139,7 +139,7 @@ final class CallbacksTest extends ClientCases {
     }
 
     @Test
-    void whoWaitsForACallDoesNotNeedTheExecutor() throws Exception {
+    void waitingForACallDoesNotNeedTheExecutor() throws Exception {
         KvClient client = client(task -> {});
         client.put(KEY, VALUE);
         assertEquals(VALUE, client.getAsync(KEY).join().kv().orElseThrow().value());
@@ -148,7 +148,7 @@ final class CallbacksTest extends ClientCases {
     }
 
     @Test
-    void whoWaitsIsWokenByWhoeverCompletesTheFuture() {
+    void anyCompletionWakesAWaiter() {
         KvClient client = client(task -> {});
         cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
         var silent = client.getAsync(KEY).completeOnTimeout(null, 50, TimeUnit.MILLISECONDS);
@@ -218,7 +218,7 @@ final class CallbacksTest extends ClientCases {
 
     /** The executors of an application server throw this once they are stopped. */
     @Test
-    void aListenerHearsOfItsWatchAlthoughTheExecutorThrows() throws InterruptedException {
+    void aListenerIsNotifiedAlthoughTheExecutorThrows() throws InterruptedException {
         Executor stopped =
                 task -> {
                     throw new IllegalStateException("stopped");

@@ -133,7 +133,7 @@ final class FlowSubscriptionTest {
     }
 
     @Test
-    void whoCancelsHearsNoMore() {
+    void noSignalFollowsACancellation() {
         subscription.request(5);
         subscription.cancel();
         news();

@@ -51,7 +51,7 @@ final class GivenMemberTest extends ClientCases {
     }
 
     @Test
-    void theAnswerOfAnotherMemberIsNotTaken() {
+    void theResponseOfAnotherMemberIsNotTaken() {
         String address = cluster.member(1).address();
         var taken = through(address).atMember("n2").snapshotsOf(address).takePart();
 

@@ -41,7 +41,7 @@ final class HeldLeaseTest extends ClientCases {
     }
 
     @Test
-    void whoHoldsALeaseHearsThatItHasEnded() throws Exception {
+    void theHolderIsNotifiedWhenALeaseExpires() throws Exception {
         HeldLease lease = client().leases().hold(TTL);
         cluster.member(1).meet(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));
         assertEquals(Reason.LEASE_NOT_FOUND, lease.lost().get(20, TimeUnit.SECONDS).reason());
@@ -50,9 +50,9 @@ final class HeldLeaseTest extends ClientCases {
 
     /** A leader may look at it in a loop for months. */
     @Test
-    void lookingWhetherALeaseIsLostTakesNoMemory() {
+    void checkingWhetherALeaseIsLostTakesNoMemory() {
         KvClient client = client();
-        KeptLease kept = client.await(() -> KeptLease.granted(client, TTL));
+        LeaseKeepAlive kept = client.await(() -> LeaseKeepAlive.granted(client, TTL));
         var lease = new HeldLease(client, kept);
         for (int i = 0; i < 100; i++) {
             assertFalse(lease.lost().isDone());
@@ -63,7 +63,7 @@ final class HeldLeaseTest extends ClientCases {
     }
 
     @Test
-    void aClosedClientGivesItsLeasesBack() throws Exception {
+    void aClosedClientReleasesItsLeases() throws Exception {
         KvClient client = client();
         HeldLease lease = client.leases().hold(TTL);
         client.close();

@@ -34,7 +34,7 @@ final class KvClientLimitsTest extends ClientCases {
     }
 
     @Test
-    void oneCallTooManyIsRefusedAtOnceAndRoomComesBack() throws InterruptedException {
+    void oneCallTooManyIsRefusedUntilCapacityIsFree() throws InterruptedException {
         var client = KvClient.builder().endpoints(cluster.addresses()).outstandingMax(2).build();
         opened.add(client);
         client.put(KEY, VALUE);
@@ -53,7 +53,7 @@ final class KvClientLimitsTest extends ClientCases {
     }
 
     @Test
-    void cancellingARefusedCallMakesNoRoomForAnother() {
+    void cancellingARefusedCallFreesNoCapacity() {
         var client =
                 KvClient.builder()
                         .endpoints(cluster.addresses())
@@ -73,7 +73,7 @@ final class KvClientLimitsTest extends ClientCases {
     }
 
     @Test
-    void closingARefusedWatchMakesNoRoomForAnother() {
+    void closingARefusedWatchFreesNoCapacity() {
         var client = KvClient.builder().endpoints(cluster.addresses()).outstandingMax(1).build();
         opened.add(client);
         try (Watch watch = client.watch(WatchQuery.key(KEY))) {

@@ -137,7 +137,7 @@ final class KvClientTest extends ClientCases {
     }
 
     @Test
-    void refusalsThatAreNotDoneAreRetriedAndTheOthersAreTold() {
+    void refusalsThatAreNotDoneAreRetriedAndTheOthersAreReported() {
         KvClient client = client();
         cluster.member(1)
                 .meet(
@@ -220,7 +220,7 @@ final class KvClientTest extends ClientCases {
     }
 
     @Test
-    void pagesComeOneByOneAndABreakBetweenThemIsTold() {
+    void pagesComeOneByOneAndABreakBetweenThemIsReported() {
         KvClient client = client();
         for (char c = 'a'; c <= 'e'; c++) client.put(Bytes.utf8("r/" + c), VALUE);
         var sizes = new ArrayList<Integer>();
@@ -275,7 +275,7 @@ final class KvClientTest extends ClientCases {
     }
 
     @Test
-    void keysArePutWithALifeAndWithoutWaiting() {
+    void keysArePutAsynchronouslyWithATtl() {
         KvClient client = client();
         long lease = client.leases().grant(Duration.ofSeconds(30)).lease();
         client.putAsync(KEY, VALUE, lease).join();
@@ -286,7 +286,7 @@ final class KvClientTest extends ClientCases {
 
     /** As when a program loads very many values, and waits for all at the end. */
     @Test
-    void whoKeepsAFutureDoesNotKeepTheRequest() {
+    void aFutureDoesNotRetainItsRequest() {
         List<CompletableFuture<PutResult>> kept = new ArrayList<>();
         WeakReference<byte[]> value = putAndKept(kept);
         kept.getFirst().join();

@@ -60,7 +60,7 @@ final class ListenersTest extends ClientCases {
     }
 
     @Test
-    void aListenerThatThrowsIsToldWhyItHearsNoMore() throws InterruptedException {
+    void aListenerThatThrowsGetsTheCauseInItsLastCall() throws InterruptedException {
         KvClient client = client();
         var thrown = new IllegalStateException("on purpose");
         client.watch(

@@ -24,7 +24,7 @@ final class LogTest extends ClientCases {
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.quorate.client");
 
     /** The first call of a process may take long on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final AppenderBase<ILoggingEvent> appender =
@@ -48,7 +48,7 @@ final class LogTest extends ClientCases {
 
     @Test
     void aMemberOutOfReachAndAnotherLeaderAreLoggedOnce() throws Exception {
-        KvClient client = client(PATIENCE, cluster.addresses());
+        KvClient client = client(TIMEOUT, cluster.addresses());
         String first = cluster.addresses().get(0);
         client.put(KEY, VALUE);
         cluster.member(1).kill();
@@ -69,7 +69,7 @@ final class LogTest extends ClientCases {
 
     @Test
     void aLostLockIsLoggedByNameAndAReleasedOneIsNot() throws Exception {
-        KvClient client = client(PATIENCE, cluster.addresses());
+        KvClient client = client(TIMEOUT, cluster.addresses());
         client.locks().lock(Bytes.utf8("released")).close();
         HeldLock lost = client.locks().lock(Bytes.utf8("nightly job"));
         client.delete(lost.fence().key());
@@ -90,7 +90,7 @@ final class LogTest extends ClientCases {
                     @Override
                     public void ended(KvException why) {}
                 };
-        client(PATIENCE, cluster.addresses()).watch(WatchQuery.key(KEY), broken);
+        client(TIMEOUT, cluster.addresses()).watch(WatchQuery.key(KEY), broken);
         assertEquals("WARN A listener threw an exception, so it gets no more calls", lines.take());
     }
 }

@@ -21,12 +21,12 @@ import java.util.Set;
 final class MovedMembersTest extends ClientCases {
 
     /** Far more than the two seconds that it takes, for a machine that has much else to do. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The client reads from this member alone, and hears of the others from the leader. */
     @Test
     void aMemberIsFoundAtItsNewAddress() {
-        KvClient client = client(PATIENCE, List.of(cluster.member(2).address()));
+        KvClient client = client(TIMEOUT, List.of(cluster.member(2).address()));
         client.put(KEY, VALUE);
         var near = client.with(client.options().withConsistency(Consistency.EVENTUAL));
         assertEquals("n2", near.get(KEY).header().node());
@@ -38,14 +38,14 @@ final class MovedMembersTest extends ClientCases {
     /** None of the addresses that the client was given is left at the end. */
     @Test
     void aClientFollowsMembersThatMoveOneAfterTheOther() {
-        KvClient client = client(PATIENCE, cluster.addresses());
+        KvClient client = client(TIMEOUT, cluster.addresses());
         client.put(KEY, VALUE);
         List<String> first = cluster.addresses();
         for (int number = 1; number <= 3; number++) {
             FakeMember moving = cluster.member(number);
-            FakeMember heir = cluster.member(number % 3 + 1);
+            FakeMember transferee = cluster.member(number % 3 + 1);
             moving.kill();
-            cluster.elect(heir);
+            cluster.elect(transferee);
             client.get(KEY);
             moving.move();
             awaitSearch(client);
@@ -58,7 +58,7 @@ final class MovedMembersTest extends ClientCases {
     /** As in a service that outlives many pods of its cluster. */
     @Test
     void aClientReachesMoreAddressesThanItCanKeep() {
-        KvClient client = client(PATIENCE, List.of(cluster.member(1).address()));
+        KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
         FakeMember moving = cluster.member(2);
         Set<String> reached = new HashSet<>();
         while (reached.size() <= Routing.ADDRESSES_MAX) {
@@ -74,7 +74,7 @@ final class MovedMembersTest extends ClientCases {
     /** A member that is down for long makes no work for the others. */
     @Test
     void aClientAsksOnceASecondWhileAMemberIsSilent() {
-        KvClient client = client(PATIENCE, cluster.addresses());
+        KvClient client = client(TIMEOUT, cluster.addresses());
         long began = System.nanoTime();
         cluster.member(1).kill();
         cluster.elect(cluster.member(2));
@@ -86,7 +86,7 @@ final class MovedMembersTest extends ClientCases {
     /** Works until the client has asked where the members are, and has had the response. */
     private void awaitSearch(KvClient client) {
         int before = cluster.statusesTold();
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (cluster.statusesTold() == before) {
             assertTrue(System.nanoTime() - end < 0, "the client does not ask");
             client.get(KEY);

@@ -25,7 +25,7 @@ final class NamesTest extends ClientCases {
 
     private static final String NAME = "members.test";
 
-    private KvClient client(String port, Core.HostNames names) {
+    private KvClient client(String port, ClientContext.HostNames names) {
         var client =
                 KvClient.builder()
                         .endpoints(List.of(NAME + ":" + port))
@@ -97,11 +97,11 @@ final class NamesTest extends ClientCases {
         var names = new Cached(local(6), local(1));
         KvClient client = client(port(cluster.member(1)), names);
         client.put(KEY, VALUE);
-        int stale = names.staleAnswers.get();
+        int stale = names.staleResponses.get();
         try (var pipeline = client.pipeline()) {
             assertEquals("n1", pipeline.put(KEY, VALUE).join().header().node());
         }
-        assertEquals(stale, names.staleAnswers.get());
+        assertEquals(stale, names.staleResponses.get());
     }
 
     @Test
@@ -126,11 +126,11 @@ final class NamesTest extends ClientCases {
     }
 
     /** A cache that keeps the old address of a member that has moved. */
-    private static final class Cached implements Core.HostNames {
+    private static final class Cached implements ClientContext.HostNames {
 
         private final InetAddress old;
         private final InetAddress moved;
-        private final AtomicInteger staleAnswers = new AtomicInteger();
+        private final AtomicInteger staleResponses = new AtomicInteger();
 
         Cached(InetAddress old, InetAddress moved) {
             this.old = old;
@@ -139,7 +139,7 @@ final class NamesTest extends ClientCases {
 
         @Override
         public List<InetAddress> find(String host) {
-            staleAnswers.incrementAndGet();
+            staleResponses.incrementAndGet();
             return List.of(old);
         }
 

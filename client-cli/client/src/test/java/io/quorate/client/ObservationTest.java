@@ -22,7 +22,7 @@ final class ObservationTest extends ClientCases {
     private static final Bytes SECOND = Bytes.utf8("jobs/2");
 
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Runnable> responses = new LinkedBlockingQueue<>();
     private KvClient client;
 
     @BeforeEach
@@ -53,15 +53,15 @@ final class ObservationTest extends ClientCases {
 
     /** A change of the new leader comes before the response that names the new leader. */
     @Test
-    void theLatestLeaderIsToldThoughTheNewsCross() throws InterruptedException {
+    void theLatestLeaderIsDeliveredIfAnUpdateOvertakesARead() throws InterruptedException {
         put(FIRST, "one");
         put(SECOND, "two");
         observe(heard::add);
         assertEquals("one", heard.take());
         while (cluster.watchCount() == 0) Thread.onSpinWait();
-        cluster.sendLeadersBy(answers::add);
+        cluster.sendLeadersBy(responses::add);
         client.delete(FIRST);
-        Runnable namesSecond = answers.take();
+        Runnable namesSecond = responses.take();
         try (Watch watch = client.watch(WatchQuery.key(SECOND))) {
             put(SECOND, "three");
             while (watch.next().isMark()) Thread.onSpinWait();
@@ -73,7 +73,7 @@ final class ObservationTest extends ClientCases {
     }
 
     @Test
-    void aSlowListenerHearsOnlyTheLatest() throws InterruptedException {
+    void aSlowListenerReceivesOnlyTheLatest() throws InterruptedException {
         var release = new CountDownLatch(1);
         put(FIRST, "0");
         observe(
@@ -83,15 +83,15 @@ final class ObservationTest extends ClientCases {
                 });
         assertEquals("0", heard.take());
         while (cluster.watchCount() == 0) Thread.onSpinWait();
-        cluster.sendLeadersBy(answers::add);
+        cluster.sendLeadersBy(responses::add);
         for (int i = 1; i <= 10; i++) {
             put(FIRST, Integer.toString(i));
-            answers.take().run();
+            responses.take().run();
         }
         client.get(KEY); // is answered behind the last leader
         cluster.sendLeadersBy(Runnable::run);
         release.countDown();
-        answers.forEach(Runnable::run);
+        responses.forEach(Runnable::run);
         int told = 1;
         while (!heard.take().equals("10")) told++;
         assertTrue(told <= 2, "the listener heard " + told + " of 10 changes");

@@ -48,7 +48,7 @@ final class PipelineTest extends ClientCases {
     }
 
     @Test
-    void theOrderOutlivesTurningAway() {
+    void theOrderSurvivesRejections() {
         cluster.member(1).meet(Behaviour.refuse(ErrorReason.OVERLOADED));
         try (var pipeline = client().pipeline()) {
             var first = pipeline.put(KEY, text(1));
@@ -88,7 +88,7 @@ final class PipelineTest extends ClientCases {
     }
 
     @Test
-    void whatIsNotAnsweredInTimeIsToldSoAndThePipelineGoesOn() throws InterruptedException {
+    void anOperationTimesOutAndThePipelineContinues() throws InterruptedException {
         cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
         var client = client(Duration.ofMillis(300), cluster.addresses());
         try (var pipeline = client.pipeline()) {
@@ -100,7 +100,7 @@ final class PipelineTest extends ClientCases {
     }
 
     @Test
-    void whoAsksForMoreThanItHoldsWaitsUntilThereIsRoom() throws InterruptedException {
+    void aFullPipelineBlocksItsCaller() throws InterruptedException {
         KvClient client = client();
         try (var pipeline = client.pipeline()) {
             var pause = new CompletableFuture<Void>();
@@ -121,7 +121,7 @@ final class PipelineTest extends ClientCases {
 
     /** As when a thousand puts go into a keyspace that there is none of. */
     @Test
-    void closingTellsOfAFailureThatNobodyHasAskedFor() {
+    void closingThrowsAnUnobservedFailure() {
         KvClient client = client();
         Pipeline pipeline = client.pipeline();
         pipeline.put(KEY, VALUE);
@@ -132,7 +132,7 @@ final class PipelineTest extends ClientCases {
     }
 
     @Test
-    void closingTellsOfAFailureBehindAThousandThatWereAskedFor() {
+    void closingThrowsAnUnobservedFailureAfterAThousandObservedOnes() {
         Pipeline pipeline = client().pipeline();
         for (int i = 0; i < 1_000; i++) {
             pipeline.put(Bytes.EMPTY, VALUE).exceptionally(why -> null);
@@ -150,14 +150,14 @@ final class PipelineTest extends ClientCases {
     }
 
     @Test
-    void anOperationThatCannotBeMadeTakesNoRoom() {
+    void anInvalidOperationTakesNoCapacity() {
         Pipeline pipeline = client().pipeline();
         assertThrows(NullPointerException.class, () -> pipeline.txn(null));
         assertTimeoutPreemptively(Duration.ofSeconds(20), pipeline::close);
     }
 
     @Test
-    void closingKeepsQuietAboutFailuresThatWereAskedFor() {
+    void closingIgnoresObservedFailures() {
         KvClient client = client();
         try (Pipeline pipeline = client.pipeline()) {
             assertTrue(pipeline.put(Bytes.EMPTY, VALUE).isCompletedExceptionally());

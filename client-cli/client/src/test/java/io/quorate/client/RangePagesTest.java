@@ -19,7 +19,7 @@ final class RangePagesTest extends ClientCases {
     void aRangeWithoutItsLastPageFails() {
         KvClient client =
                 client(
-                        new Arrivals<>(
+                        new ResponseInterceptor<>(
                                 KvGrpc.getRangeMethod(),
                                 pages ->
                                         new SimpleForwardingClientCallListener<>(pages) {

@@ -70,7 +70,7 @@ final class RegistrationTest extends ClientCases {
     /** The cluster forgets a client that it does not hear of. */
     @Test
     void aRegistrationIsRenewedAgainAndAgain() {
-        new Registration(client().core.routes().first(), 1, 300).kept();
+        new Registration(client().core.routes().first(), 1, 300).startRenewing();
         await(() -> cluster.member(1).asked() > 3);
     }
 
@@ -79,7 +79,7 @@ final class RegistrationTest extends ClientCases {
         var registration = new Registration(client().core.routes().first(), 1, 300);
         for (int i = 0; i <= Numbering.UNANSWERED_MAX; i++) {
             Registration.Numbered write = registration.next(RequestContext.getDefaultInstance());
-            write.ending(new Waiting.Future<>()).failed(KvException.invalid("too long"));
+            write.ending(new CallFutures.CallFuture<>()).failed(KvException.invalid("too long"));
         }
     }
 

@@ -31,19 +31,19 @@ final class RingSessionTest extends ClientCases {
 
     private final KvClient carts =
             client(
-                            new Arrivals<>(
+                            new ResponseInterceptor<>(
                                     KvGrpc.getGetMethod(),
-                                    answers ->
-                                            new SimpleForwardingClientCallListener<>(answers) {
+                                    responses ->
+                                            new SimpleForwardingClientCallListener<>(responses) {
                                                 @Override
-                                                public void onMessage(GetResponse answer) {
-                                                    super.onMessage(ofRing(answer));
+                                                public void onMessage(GetResponse response) {
+                                                    super.onMessage(ofRing(response));
                                                 }
                                             }))
                     .keyspace("carts");
 
-    private static GetResponse ofRing(GetResponse answer) {
-        var changed = answer.toBuilder();
+    private static GetResponse ofRing(GetResponse response) {
+        var changed = response.toBuilder();
         changed.getHeaderBuilder()
                 .setGroup(RING)
                 .setLevel(ConsistencyLevel.SESSION)
@@ -66,7 +66,7 @@ final class RingSessionTest extends ClientCases {
     }
 
     @Test
-    void aCallEndsWhateverOriginItsAnswerHas() {
+    void aCallEndsWhateverOriginItsResponseHas() {
         assertEquals(ANSWERED, afterAGet(Token.NONE));
         assertEquals(ANSWERED.merge(token(7, 1, 3)), afterAGet(token(7, 1, 3)));
         assertEquals(ANSWERED, afterAGet(token(7, 0, 3)));

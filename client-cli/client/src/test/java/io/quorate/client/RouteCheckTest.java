@@ -26,45 +26,46 @@ final class RouteCheckTest extends ClientCases {
 
     @Test
     void aConfirmedRouteComesBeforeThatOfACutOffMember() {
-        assertEquals(Optional.empty(), check.judge(0, unconfirmed(2)));
-        assertEquals(Optional.of(confirmed(3)), check.judge(0, confirmed(3)));
+        assertEquals(Optional.empty(), check.decide(0, unconfirmed(2)));
+        assertEquals(Optional.of(confirmed(3)), check.decide(0, confirmed(3)));
     }
 
     @Test
     void withoutAMajorityTheNewestRouteIsFollowed() {
-        assertEquals(Optional.empty(), check.judge(0, unconfirmed(3)));
-        assertEquals(Optional.empty(), check.judge(0, unconfirmed(2)));
-        assertEquals(Optional.empty(), check.judge(0, unconfirmed(2)));
-        assertEquals(Optional.of(unconfirmed(3)), check.judge(0, unconfirmed(2)));
+        assertEquals(Optional.empty(), check.decide(0, unconfirmed(3)));
+        assertEquals(Optional.empty(), check.decide(0, unconfirmed(2)));
+        assertEquals(Optional.empty(), check.decide(0, unconfirmed(2)));
+        assertEquals(Optional.of(unconfirmed(3)), check.decide(0, unconfirmed(2)));
     }
 
     @Test
     void theSearchForAMajorityEndsInTime() {
-        check.judge(0, unconfirmed(2));
+        check.decide(0, unconfirmed(2));
         assertEquals(
-                Optional.of(unconfirmed(2)), check.judge(RouteCheck.SEARCH_NANOS, unconfirmed(2)));
+                Optional.of(unconfirmed(2)), check.decide(RouteCheck.SEARCH_NANOS, unconfirmed(2)));
     }
 
     @Test
     void anUnconfirmedRouteToAnEndedGroupIsNeverFollowed() {
-        routes.forget("orders", 2);
+        routes.invalidate("orders", 2);
         for (int i = 0; i < 10; i++) {
             assertEquals(
-                    Optional.empty(), check.judge(i * RouteCheck.SEARCH_NANOS, unconfirmed(2)));
+                    Optional.empty(), check.decide(i * RouteCheck.SEARCH_NANOS, unconfirmed(2)));
         }
     }
 
     /** Earlier releases mark no route. */
     @Test
     void anUnmarkedRouteToAnEndedGroupIsFollowedOnlyIfNobodyKnowsBetter() {
-        routes.forget("orders", 2);
-        assertEquals(Optional.empty(), check.judge(0, confirmed(2)));
-        assertEquals(Optional.of(confirmed(2)), check.judge(RouteCheck.SEARCH_NANOS, confirmed(2)));
+        routes.invalidate("orders", 2);
+        assertEquals(Optional.empty(), check.decide(0, confirmed(2)));
+        assertEquals(
+                Optional.of(confirmed(2)), check.decide(RouteCheck.SEARCH_NANOS, confirmed(2)));
     }
 
     @Test
     void theClientForgetsAnEndedGroup() {
-        Group old = routes.group(2);
+        GroupContext old = routes.group(2);
         routes.learn(confirmed(2));
 
         routes.deleted("orders");

@@ -35,7 +35,7 @@ final class RoutesTest extends ClientCases {
     void eachCallThatWaitsForALookupHasItsOwnEnd() {
         KvClient client = client(Duration.ofHours(1), cluster.addresses());
         var patient = unreachable(client).put(KEY, VALUE);
-        var hasty = client.patient(0).keyspace("orders").leases().keepAsync(7);
+        var hasty = client.withTimeoutNanos(0).keyspace("orders").leases().keepAsync(7);
         assertEquals(Reason.DEADLINE_PASSED, reasonOf(hasty));
         assertFalse(patient.isDone());
         client.close();
@@ -54,13 +54,13 @@ final class RoutesTest extends ClientCases {
 
     @Test
     void anOperationThatALaterOneHasOvertakenIsRefused() {
-        Group group = client().core.routes().first();
-        var pipes = new OrderedPipes();
+        GroupContext group = client().core.routes().first();
+        var pipes = new PipelineStreams();
         assertSame(pipes.of(new Turn(group, 2)), pipes.of(new Turn(group, 3)));
         assertThrows(NotDoneException.class, () -> pipes.of(new Turn(group, 1)));
     }
 
-    private record Turn(Group group, long turn) implements Leg {
+    private record Turn(GroupContext group, long turn) implements GroupLeg {
 
         @Override
         public Optional<Registration> registration() {
@@ -73,7 +73,7 @@ final class RoutesTest extends ClientCases {
         }
 
         @Override
-        public boolean movesOn(KvException why) {
+        public boolean reroutes(KvException why) {
             return false;
         }
     }

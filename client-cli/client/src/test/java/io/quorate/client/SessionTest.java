@@ -46,7 +46,7 @@ final class SessionTest extends ClientCases {
     }
 
     @Test
-    void everyCallCarriesWhatTheCallsBeforeItMet() {
+    void everyCallCarriesTheFloorsOfEarlierCalls() {
         Session session = client().session();
         assertEquals(Token.NONE, session.token());
         session.put(KEY, VALUE);
@@ -109,7 +109,7 @@ final class SessionTest extends ClientCases {
     }
 
     @Test
-    void whatFailsTeachesASessionNothing() {
+    void aFailureRaisesNoFloor() {
         Session session = client().session();
         session.put(KEY, VALUE);
         Token before = session.token();
@@ -212,7 +212,7 @@ final class SessionTest extends ClientCases {
 
     /** This executor has each stage run on another thread while the event loop waits for it. */
     @Test
-    void whoHasAResultHasItInItsSessionToo() {
+    void theSessionRecordsAResultBeforeTheCallerGetsIt() {
         Executor atOnce = stage -> CompletableFuture.runAsync(stage).join();
         KvClient client =
                 KvClient.builder().endpoints(cluster.addresses()).executor(atOnce).build();

@@ -24,10 +24,12 @@ final class WaitingCallsTest extends ClientCases {
     void aCallThatPausedTwiceInARowIsForgottenWhenItIsAnswered() throws InterruptedException {
         var member = cluster.member(1);
         member.meet(Behaviour.refuse(ErrorReason.OVERLOADED));
-        Core core = core();
-        var calls = new Calls(core, RequestOptions.defaults(), Optional.empty(), Optional.empty());
+        ClientContext core = core();
+        var calls =
+                new CallFactory(
+                        core, RequestOptions.defaults(), Optional.empty(), Optional.empty());
         try {
-            var found = Waiting.<GetResult>begun(future -> calls.get(KEY, future));
+            var found = CallFutures.<GetResult>start(future -> calls.get(KEY, future));
             assertEquals(Outcome.DONE, outcomeOf(found));
             assertEquals(2, member.asked());
             assertEquals(Set.of(), waiting(core));
@@ -41,7 +43,7 @@ final class WaitingCallsTest extends ClientCases {
         var full =
                 new Behaviour.Refuse(ErrorReason.OVERLOADED, OperationOutcome.NOT_DONE, "", 60_000);
         cluster.member(1).meet(full);
-        Core core = core();
+        ClientContext core = core();
         try {
             var pipeline = Pipeline.of(core, RequestOptions.defaults(), Optional.empty());
             var get = pipeline.get(KEY);
@@ -54,20 +56,20 @@ final class WaitingCallsTest extends ClientCases {
         }
     }
 
-    private Core core() {
-        return new Core(
+    private ClientContext core() {
+        return new ClientContext(
                 List.of(cluster.member(1).address()),
                 Transport.NIO,
                 10,
                 Batching.NEVER,
                 Optional.empty(),
-                new FreshNames(System::nanoTime),
+                new CacheBypassingResolver(System::nanoTime),
                 new NoMetrics(),
                 List.of());
     }
 
-    private static Set<Group.Waits> waiting(Core core) {
-        var waiting = new CompletableFuture<Set<Group.Waits>>();
+    private static Set<GroupContext.LeaderWaiter> waiting(ClientContext core) {
+        var waiting = new CompletableFuture<Set<GroupContext.LeaderWaiter>>();
         core.execute(() -> waiting.complete(Set.copyOf(core.routes().first().waiting())));
         return waiting.join();
     }

@@ -54,7 +54,7 @@ final class WatchTest extends ClientCases {
     }
 
     @Test
-    void aWatchThatHasEndedMakesRoomForACall() {
+    void anEndedWatchFreesCapacityForACall() {
         var client = KvClient.builder().endpoints(cluster.addresses()).outstandingMax(1).build();
         opened.add(client);
         end(client.watch(WatchQuery.key(KEY)));
@@ -62,19 +62,19 @@ final class WatchTest extends ClientCases {
     }
 
     @Test
-    void aWatchThatHasEndedMakesRoomOnItsConnection() {
+    void anEndedWatchFreesCapacityOnItsConnection() {
         KvClient client = client();
         Watch watch = client.watch(WatchQuery.key(KEY));
-        var found = new CompletableFuture<WatchLane>();
+        var found = new CompletableFuture<WatchConnection>();
         client.execute(() -> found.complete(laneToFirst(client.core)));
-        WatchLane lane = found.join();
-        for (int i = 1; i < WatchLane.WATCHES_MAX; i++) lane.began();
-        assertFalse(lane.hasRoom());
+        WatchConnection lane = found.join();
+        for (int i = 1; i < WatchConnection.WATCHES_MAX; i++) lane.began();
+        assertFalse(lane.hasCapacity());
         end(watch);
-        assertTrue(lane.hasRoom());
+        assertTrue(lane.hasCapacity());
     }
 
-    private WatchLane laneToFirst(Core core) {
+    private WatchConnection laneToFirst(ClientContext core) {
         Endpoint first = core.routing().endpointOf(cluster.member(1).address()).orElseThrow();
         return core.links(first).forWatch(System.nanoTime());
     }
@@ -85,7 +85,7 @@ final class WatchTest extends ClientCases {
         var arrived = new AtomicInteger();
         KvClient client =
                 client(
-                        new Arrivals<>(
+                        new ResponseInterceptor<>(
                                 WatchGrpc.getWatchMethod(),
                                 updates ->
                                         new SimpleForwardingClientCallListener<>(updates) {

@@ -33,7 +33,7 @@ public final class Balancer implements AutoCloseable {
     /** One in front of a cluster, whose members then announce addresses where nobody listens. */
     public static Balancer hiding(FakeCluster cluster) {
         for (FakeMember member : cluster.members()) {
-            String nowhere = "127.0.0.1:" + KeptPorts.take();
+            String nowhere = "127.0.0.1:" + ReservedPorts.take();
             member.advertise(nowhere);
             cluster.announced.put(member.id(), nowhere);
         }

@@ -24,10 +24,10 @@ final class FakeClients extends ClientsGrpc.ClientsImplBase {
 
     @Override
     public void register(
-            RegisterClientRequest request, StreamObserver<RegisterClientResponse> answer) {
+            RegisterClientRequest request, StreamObserver<RegisterClientResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () ->
                         RegisterClientResponse.newBuilder()
                                 .setHeader(member.header(cluster.revision.get()))
@@ -37,8 +37,9 @@ final class FakeClients extends ClientsGrpc.ClientsImplBase {
     }
 
     @Override
-    public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> answer) {
+    public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> response) {
         var header = member.header(cluster.revision.get());
-        member.serve(true, answer, () -> KeepClientResponse.newBuilder().setHeader(header).build());
+        member.serve(
+                true, response, () -> KeepClientResponse.newBuilder().setHeader(header).build());
     }
 }

@@ -48,7 +48,7 @@ public final class FakeCluster implements AutoCloseable {
     final AtomicLong registered = new AtomicLong();
 
     /** Sends the answers to who leads an election. */
-    volatile Executor leaderAnswers = Runnable::run;
+    volatile Executor leaderResponses = Runnable::run;
 
     /** Members that were added, beside those that there are, and ids that were removed. */
     final Map<String, Standing> added = new ConcurrentSkipListMap<>();
@@ -143,7 +143,7 @@ public final class FakeCluster implements AutoCloseable {
 
     /** From here on an answer to who leads an election is sent when this executor sends it. */
     public void sendLeadersBy(Executor sender) {
-        leaderAnswers = sender;
+        leaderResponses = sender;
     }
 
     public int statusesTold() {

@@ -80,12 +80,12 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void addMembers(AddMembersRequest request, StreamObserver<ChangeResponse> answer) {
+    public void addMembers(AddMembersRequest request, StreamObserver<ChangeResponse> response) {
         Standing standing =
                 request.getAsLearners() ? Standing.STANDING_LEARNER : Standing.STANDING_VOTER;
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     for (NewMember added : request.getMembersList()) {
                         cluster.added.put(added.getId(), standing);
@@ -95,10 +95,11 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void removeMembers(RemoveMembersRequest request, StreamObserver<ChangeResponse> answer) {
+    public void removeMembers(
+            RemoveMembersRequest request, StreamObserver<ChangeResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     cluster.removed.addAll(request.getIdsList());
                     cluster.added.keySet().removeAll(request.getIdsList());
@@ -107,10 +108,11 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void replaceMember(ReplaceMemberRequest request, StreamObserver<ChangeResponse> answer) {
+    public void replaceMember(
+            ReplaceMemberRequest request, StreamObserver<ChangeResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     cluster.removed.add(request.getId());
                     String replacement = request.getReplacement().getId();
@@ -121,10 +123,10 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void promoteMembers(
-            PromoteMembersRequest request, StreamObserver<ChangeResponse> answer) {
+            PromoteMembersRequest request, StreamObserver<ChangeResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     for (String id : request.getIdsList()) {
                         cluster.added.put(id, Standing.STANDING_VOTER);
@@ -134,10 +136,11 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void updateMembers(UpdateMembersRequest request, StreamObserver<ChangeResponse> answer) {
+    public void updateMembers(
+            UpdateMembersRequest request, StreamObserver<ChangeResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     for (NewMember moved : request.getMembersList()) {
                         cluster.moved.put(moved.getId(), moved.getPeerAddress());
@@ -148,10 +151,10 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setWriteQuorum(
-            SetWriteQuorumRequest request, StreamObserver<ChangeResponse> answer) {
+            SetWriteQuorumRequest request, StreamObserver<ChangeResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     writeQuorum = request.getVoters();
                     return changed();
@@ -160,20 +163,21 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void transferLeadership(
-            TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> answer) {
+            TransferLeadershipRequest request,
+            StreamObserver<TransferLeadershipResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
-                    FakeMember heir =
+                    FakeMember transferee =
                             cluster.members().stream()
                                     .filter(each -> each.id().equals(request.getTo()))
                                     .findFirst()
                                     .orElse(cluster.member(2));
-                    cluster.elect(heir);
+                    cluster.elect(transferee);
                     return TransferLeadershipResponse.newBuilder()
                             .setHeader(member.header(cluster.revision.get()))
-                            .setLeader(heir.id())
+                            .setLeader(transferee.id())
                             .build();
                 });
     }

@@ -24,7 +24,7 @@ final class FakeElections extends ElectionsGrpc.ElectionsImplBase {
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> answer) {
         LeaderResponse response = response(request);
-        cluster.leaderAnswers.execute(
+        cluster.leaderResponses.execute(
                 () -> {
                     answer.onNext(response);
                     answer.onCompleted();

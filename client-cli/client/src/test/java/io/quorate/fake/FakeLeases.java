@@ -38,10 +38,10 @@ final class FakeLeases extends LeasesGrpc.LeasesImplBase {
     }
 
     @Override
-    public void grant(GrantLeaseRequest request, StreamObserver<LeaseResponse> answer) {
+    public void grant(GrantLeaseRequest request, StreamObserver<LeaseResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     long next = cluster.leases.isEmpty() ? 1 : cluster.leases.lastKey() + 1;
                     long id = request.getLease() == 0 ? next : request.getLease();
@@ -52,20 +52,20 @@ final class FakeLeases extends LeasesGrpc.LeasesImplBase {
     }
 
     @Override
-    public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> answer) {
-        member.serve(true, answer, () -> lease(request.getLease()));
+    public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> response) {
+        member.serve(true, response, () -> lease(request.getLease()));
     }
 
     @Override
-    public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> answer) {
-        member.serve(true, answer, () -> lease(request.getLease()));
+    public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> response) {
+        member.serve(true, response, () -> lease(request.getLease()));
     }
 
     @Override
-    public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> answer) {
+    public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> response) {
         member.serve(
                 true,
-                answer,
+                response,
                 () -> {
                     cluster.leases.remove(request.getLease());
                     List<ByteString> attached =
@@ -82,10 +82,10 @@ final class FakeLeases extends LeasesGrpc.LeasesImplBase {
     }
 
     @Override
-    public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> answer) {
+    public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> response) {
         member.serve(
                 false,
-                answer,
+                response,
                 () ->
                         ListLeasesResponse.newBuilder()
                                 .setHeader(member.header(cluster.revision.get()))

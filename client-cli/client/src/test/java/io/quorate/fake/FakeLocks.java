@@ -20,8 +20,8 @@ final class FakeLocks extends LocksGrpc.LocksImplBase {
     }
 
     @Override
-    public void lock(LockRequest request, StreamObserver<LockResponse> answer) {
-        member.serve(true, answer, () -> held(request));
+    public void lock(LockRequest request, StreamObserver<LockResponse> response) {
+        member.serve(true, response, () -> held(request));
     }
 
     private LockResponse held(LockRequest request) {

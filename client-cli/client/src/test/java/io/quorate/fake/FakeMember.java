@@ -58,7 +58,7 @@ public final class FakeMember {
     private final AtomicBoolean liesOnce = new AtomicBoolean();
     private volatile String liesOf = "";
     private volatile long clusterId;
-    private volatile int port = KeptPorts.take();
+    private volatile int port = ReservedPorts.take();
     private volatile int pageKeys = 2;
     private volatile Duration pagePause = Duration.ZERO;
     private volatile boolean namesLeader = true;
@@ -90,7 +90,7 @@ public final class FakeMember {
 
     /** Starts it at another port. */
     public void move() {
-        port = KeptPorts.take();
+        port = ReservedPorts.take();
         start();
     }
 
@@ -106,7 +106,8 @@ public final class FakeMember {
                 .maxInboundMessageSize(2 * 1024 * 1024)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .intercept(
-                        new FakeGuard(() -> clusterId, () -> FakeRefusal.wrongCluster(clusterId)))
+                        new FakeClusterIdCheck(
+                                () -> clusterId, () -> FakeRefusal.wrongCluster(clusterId)))
                 .addService(new Kv())
                 .addService(new FakeClusterService(this, cluster))
                 .addService(new FakeLeases(this, cluster))
@@ -248,19 +249,19 @@ public final class FakeMember {
     }
 
     /** Serves a request, or does what the script says instead. */
-    <R> void serve(boolean write, StreamObserver<R> answer, Effect<R> effect) {
+    <R> void serve(boolean write, StreamObserver<R> response, Effect<R> effect) {
         asked.incrementAndGet();
         switch (Objects.requireNonNullElseGet(script.poll(), Behaviour.Serve::new)) {
             case Behaviour.Serve() -> {
                 if (write && !leads()) {
-                    answer.onError(notLeader());
+                    response.onError(notLeader());
                     return;
                 }
-                answer.onNext(effect.take());
-                answer.onCompleted();
+                response.onNext(effect.take());
+                response.onCompleted();
             }
             case Behaviour.Refuse(var reason, var outcome, String leader, long retryMs) ->
-                    answer.onError(
+                    response.onError(
                             FakeRefusal.of(
                                     header(cluster.revision.get()).build(),
                                     reason,
@@ -268,7 +269,7 @@ public final class FakeMember {
                                     "",
                                     leader,
                                     retryMs));
-            case Behaviour.FailPlainly(Status status) -> answer.onError(status.asException());
+            case Behaviour.FailPlainly(Status status) -> response.onError(status.asException());
             case Behaviour.Cut() -> cut();
             case Behaviour.ServeAndCut() -> {
                 effect.take();
@@ -276,7 +277,7 @@ public final class FakeMember {
             }
             case Behaviour.ServeAndStaySilent() -> effect.take();
             case Behaviour.PageAndCut() -> {
-                answer.onNext(effect.take());
+                response.onNext(effect.take());
                 loop.schedule(this::cut, 50, TimeUnit.MILLISECONDS);
             }
         }
@@ -285,9 +286,9 @@ public final class FakeMember {
     private final class Kv extends KvGrpc.KvImplBase {
 
         @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
             lastContext = request.getContext();
-            serve(true, answer, () -> put(request));
+            serve(true, response, () -> put(request));
         }
 
         private PutResponse put(PutRequest request) {
@@ -319,11 +320,11 @@ public final class FakeMember {
         }
 
         @Override
-        public void delete(DeleteRequest request, StreamObserver<DeleteResponse> answer) {
+        public void delete(DeleteRequest request, StreamObserver<DeleteResponse> response) {
             lastContext = request.getContext();
             serve(
                     true,
-                    answer,
+                    response,
                     () -> {
                         long deleted = cluster.delete(request);
                         return DeleteResponse.newBuilder()
@@ -334,11 +335,11 @@ public final class FakeMember {
         }
 
         @Override
-        public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> response) {
             lastContext = request.getContext();
             serve(
                     true,
-                    answer,
+                    response,
                     () -> {
                         var txn = new FakeTxn(cluster);
                         TxnResult result = txn.take(request.getTxn());
@@ -350,17 +351,17 @@ public final class FakeMember {
         }
 
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
             List<KeyValue> all = FakeSelection.of(request, cluster.map);
             long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
             List<KeyValue> kvs = all.subList(0, (int) Math.min(all.size(), limit));
             for (int from = 0; from + pageKeys < kvs.size(); from += pageKeys) {
                 RangeResponse page = page(request, kvs.subList(from, from + pageKeys)).build();
                 if (from == 0 && script.peek() instanceof Behaviour.PageAndCut) {
-                    serve(false, answer, () -> page);
+                    serve(false, response, () -> page);
                     return;
                 }
-                afterPages(from / pageKeys, () -> answer.onNext(page));
+                afterPages(from / pageKeys, () -> response.onNext(page));
             }
             int rest = kvs.isEmpty() ? 0 : (kvs.size() - 1) / pageKeys * pageKeys;
             RangeResponse last =
@@ -369,7 +370,7 @@ public final class FakeMember {
                             .setCount(kvs.size())
                             .setMore(all.size() > kvs.size())
                             .build();
-            afterPages(rest / pageKeys, () -> serve(false, answer, () -> last));
+            afterPages(rest / pageKeys, () -> serve(false, response, () -> last));
         }
 
         private void afterPages(int pages, Runnable next) {
@@ -379,8 +380,8 @@ public final class FakeMember {
         }
 
         @Override
-        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> answer) {
-            return new FakePipeline(this, answer);
+        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> response) {
+            return new FakePipeline(this, response);
         }
 
         private RangeResponse.Builder page(RangeRequest request, List<KeyValue> kvs) {

@@ -48,7 +48,7 @@ final class FakePipeline implements StreamObserver<PipelineRequest> {
         return new StreamObserver<>() {
             @Override
             public void onNext(T response) {
-                answer(of.apply(response).build());
+                respond(of.apply(response).build());
             }
 
             @Override
@@ -61,7 +61,7 @@ final class FakePipeline implements StreamObserver<PipelineRequest> {
         };
     }
 
-    private void answer(PipelineResult result) {
+    private void respond(PipelineResult result) {
         responses.onNext(PipelineResponse.newBuilder().addResults(result).build());
     }
 
@@ -72,7 +72,7 @@ final class FakePipeline implements StreamObserver<PipelineRequest> {
         if (status != null && status.getDetailsCount() > 0) {
             try {
                 var detail = status.getDetails(0).unpack(ErrorDetail.class);
-                answer(
+                respond(
                         PipelineResult.newBuilder()
                                 .setFailure(
                                         PipelineFailure.newBuilder()

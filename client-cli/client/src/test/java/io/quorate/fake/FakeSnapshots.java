@@ -31,15 +31,15 @@ final class FakeSnapshots extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void takeSnapshot(
-            TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> answer) {
+            TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> response) {
         cluster.snapshotsHeld.incrementAndGet();
         long revision = cluster.revision.get() - cluster.snapshotsLag;
-        answer.onNext(
+        response.onNext(
                 TakeSnapshotResponse.newBuilder()
                         .setHeader(member.header(revision))
                         .setManifest(manifest(revision))
                         .build());
-        answer.onCompleted();
+        response.onCompleted();
     }
 
     private ByteString manifest(long revision) {
@@ -56,26 +56,26 @@ final class FakeSnapshots extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void readSnapshot(
-            ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> answer) {
+            ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> response) {
         int from = Math.toIntExact(request.getOffset());
         ByteString content =
                 cluster.snapshotsArriveDamaged
                         ? ByteString.copyFrom(new byte[request.getLength()])
                         : ByteString.copyFrom(cluster.snapshotContent, from, request.getLength());
-        answer.onNext(
+        response.onNext(
                 ReadSnapshotResponse.newBuilder()
                         .setHeader(member.header(0))
                         .setContent(content)
                         .build());
-        answer.onCompleted();
+        response.onCompleted();
     }
 
     @Override
     public void releaseSnapshot(
-            ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> answer) {
+            ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> response) {
         member.serve(
                 false,
-                answer,
+                response,
                 () -> {
                     cluster.snapshotsHeld.decrementAndGet();
                     return ReleaseSnapshotResponse.newBuilder().setHeader(member.header(0)).build();

@@ -29,24 +29,24 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
     }
 
     @Override
-    public void watch(WatchRequest request, StreamObserver<WatchResponse> answer) {
+    public void watch(WatchRequest request, StreamObserver<WatchResponse> response) {
         if (cluster.watchesRefused.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             var receipt = member.header(cluster.revision.get()).build();
             var outcome = OperationOutcome.NOT_DONE;
-            answer.onError(FakeRefusal.of(receipt, ErrorReason.COMPACTED, outcome, "", "", 0));
+            response.onError(FakeRefusal.of(receipt, ErrorReason.COMPACTED, outcome, "", "", 0));
             return;
         }
         Consumer<Event> watcher =
                 event -> {
-                    if (isWanted(request, event.getKv().getKey())) show(event, answer);
+                    if (isWanted(request, event.getKv().getKey())) show(event, response);
                 };
-        ((ServerCallStreamObserver<WatchResponse>) answer)
+        ((ServerCallStreamObserver<WatchResponse>) response)
                 .setOnCancelHandler(() -> cluster.watchers.remove(watcher));
         synchronized (cluster) {
             long from = request.getFromRevision();
             long now = cluster.revision.get();
-            answer.onNext(response(from == 0 ? now : from - 1).build());
-            if (from > 0) past(request).forEach(kv -> show(put(kv), answer));
+            response.onNext(response(from == 0 ? now : from - 1).build());
+            if (from > 0) past(request).forEach(kv -> show(put(kv), response));
             cluster.watchers.add(watcher);
         }
     }
@@ -71,8 +71,8 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
         return Event.newBuilder().setType(Event.Type.PUT).setKv(kv).build();
     }
 
-    private void show(Event event, StreamObserver<WatchResponse> answer) {
-        answer.onNext(response(event.getKv().getModRevision()).addEvents(event).build());
+    private void show(Event event, StreamObserver<WatchResponse> response) {
+        response.onNext(response(event.getKv().getModRevision()).addEvents(event).build());
     }
 
     private WatchResponse.Builder response(long through) {

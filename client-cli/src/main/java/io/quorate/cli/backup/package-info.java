@@ -1,6 +1,6 @@
 /**
- * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Of other
- * commands it knows only {@code cli.status}. The server restores backups.
+ * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Of other commands
+ * it knows only {@code cli.status}. The server restores backups.
  *
  * <p>Start reading at {@code Backup}. {@code BackupFile} has the format.
  */

@@ -67,7 +67,7 @@ public final class ClosedLoop {
      *
      * @return what failed
      */
-    public Report once() throws InterruptedException {
+    public BenchReport once() throws InterruptedException {
         inOrder = true;
         limit = keys;
         target.execute(
@@ -76,7 +76,7 @@ public final class ClosedLoop {
                     startClients();
                 });
         ended.await();
-        return new Report(measuredNanos, latencies, errors);
+        return new BenchReport(measuredNanos, latencies, errors);
     }
 
     /**
@@ -85,7 +85,7 @@ public final class ClosedLoop {
      * @param warmUpNanos how long it runs before it measures
      * @param nanos how long it measures
      */
-    public Report run(long warmUpNanos, long nanos) throws InterruptedException {
+    public BenchReport run(long warmUpNanos, long nanos) throws InterruptedException {
         if (warmUpNanos == 0) target.execute(() -> begin(Phase.MEASURING));
         target.execute(this::startClients);
         boolean early = stopped.await(warmUpNanos, TimeUnit.NANOSECONDS);
@@ -93,7 +93,7 @@ public final class ClosedLoop {
         if (!early) stopped.await(nanos, TimeUnit.NANOSECONDS);
         target.execute(() -> begin(Phase.ENDING));
         ended.await();
-        return new Report(measuredNanos, latencies, errors);
+        return new BenchReport(measuredNanos, latencies, errors);
     }
 
     private void startClients() {

@@ -84,16 +84,16 @@ public final class KvTarget {
                 Bytes key = Bytes.wrap(keyBytes(n));
                 Bytes value = values[(int) (n % VALUES)];
                 if (withSiblings.get((int) (n % keyspaces.size()))) {
-                    there.siblings(key, new Replacing(there, key, value, new Ending(done)));
+                    there.siblings(key, new ReadThenPut(there, key, value, new Callback(done)));
                 } else {
-                    there.put(key, value, new Ending(done));
+                    there.put(key, value, new Callback(done));
                 }
             }
         };
     }
 
     /** Whether any of the {@link #puts} that a report counts may have taken effect. */
-    public static boolean mayHaveStored(Report puts) {
+    public static boolean mayHaveStored(BenchReport puts) {
         return puts.latencies().getTotalCount() > 0
                 || puts.errors().keySet().stream()
                         .anyMatch(kind -> !kind.startsWith(Outcome.NOT_DONE + " "));
@@ -104,7 +104,7 @@ public final class KvTarget {
         return new Requests() {
             @Override
             public void issue(long n, Target.Completion done) {
-                keyspaceOf(n).siblings(Bytes.wrap(keyBytes(n)), new Ending(done));
+                keyspaceOf(n).siblings(Bytes.wrap(keyBytes(n)), new Callback(done));
             }
         };
     }
@@ -120,7 +120,7 @@ public final class KvTarget {
         }
     }
 
-    private record Ending(Target.Completion done) implements Completion<Record> {
+    private record Callback(Target.Completion done) implements Completion<Record> {
         @Override
         public void succeeded(Record result) {
             done.succeeded();
@@ -132,7 +132,7 @@ public final class KvTarget {
         }
     }
 
-    private record Replacing(KvClient there, Bytes key, Bytes value, Ending end)
+    private record ReadThenPut(KvClient there, Bytes key, Bytes value, Callback end)
             implements Completion<Siblings> {
         @Override
         public void succeeded(Siblings found) {

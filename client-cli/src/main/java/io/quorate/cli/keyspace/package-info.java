@@ -1,6 +1,6 @@
 /**
- * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. This package
- * must not know other commands.
+ * {@code kvctl keyspace}: creates, shows, alters, recovers and deletes keyspaces. This package must
+ * not know other commands.
  *
  * <p>Start reading at {@code KeyspaceCommand}.
  */

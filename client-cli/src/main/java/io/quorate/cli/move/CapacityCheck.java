@@ -1,5 +1,8 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.source.Entry;
+import io.quorate.cli.move.source.KeyTtl;
+import io.quorate.cli.move.source.MoveException;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Keyspace;
@@ -41,9 +44,9 @@ final class CapacityCheck {
     }
 
     /** Whether the keys could pass a limit if none of them replaced another. */
-    static boolean isNeeded(Keyspace keyspace, Tally tally, long expiringKeys) {
-        return exceeds(keyspace.keys() + tally.count(Fate.STORED), keyspace.keysMax())
-                || exceeds(keyspace.bytes() + tally.bytes(), keyspace.bytesMax())
+    static boolean isNeeded(Keyspace keyspace, ImportStats stats, long expiringKeys) {
+        return exceeds(keyspace.keys() + stats.count(KeyOutcome.STORED), keyspace.keysMax())
+                || exceeds(keyspace.bytes() + stats.bytes(), keyspace.bytesMax())
                 || expiringKeys > LEASES_MAX;
     }
 
@@ -59,11 +62,11 @@ final class CapacityCheck {
             throw full("--max-bytes " + keyspace.bytesMax());
         }
         ownLeases.remove(entry.key());
-        if (!entry.life().lease().isEmpty()) sharedLeases.add(entry.life().lease());
-        else if (!(entry.life() instanceof Life.Endless)) ownLeases.add(entry.key());
+        if (!entry.ttl().lease().isEmpty()) sharedLeases.add(entry.ttl().lease());
+        else if (!(entry.ttl() instanceof KeyTtl.Endless)) ownLeases.add(entry.key());
         if (ownLeases.size() + sharedLeases.size() > LEASES_MAX) {
-            throw new Stopped(
-                    Stopped.Why.TOO_MANY_LEASES,
+            throw new MoveException(
+                    MoveException.Why.TOO_MANY_LEASES,
                     "the import would stop: a group holds "
                             + LEASES_MAX
                             + " leases, and each key with its own time to live takes one");
@@ -79,9 +82,9 @@ final class CapacityCheck {
         return limit > 0 && amount > limit;
     }
 
-    private static Stopped full(String limit) {
-        return new Stopped(
-                Stopped.Why.KEYSPACE_FULL,
+    private static MoveException full(String limit) {
+        return new MoveException(
+                MoveException.Why.KEYSPACE_FULL,
                 "the import would stop at the keyspace's limit "
                         + limit
                         + ", which 'kvctl keyspace alter' raises");

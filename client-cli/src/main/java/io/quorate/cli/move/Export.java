@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.source.MoveException;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Header;
@@ -19,7 +20,7 @@ public final class Export {
     private final KvClient latest;
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
-    private ExportHead head;
+    private ExportHeader head;
     private long keysBefore;
     private Bytes lastKey = Bytes.EMPTY;
 
@@ -36,7 +37,7 @@ public final class Export {
         // A quorum keyspace has no revision to export, and refuses this read with its reason.
         if (now.quorum().isPresent()) now = latest.range(first).header();
         String cluster = HexFormat.of().toHexDigits(now.clusterId());
-        head = new ExportHead(cluster, keyspace, idOf(keyspace), prefix, now.revision());
+        head = new ExportHeader(cluster, keyspace, idOf(keyspace), prefix, now.revision());
     }
 
     public long revision() {
@@ -55,36 +56,37 @@ public final class Export {
 
     /** Writes the whole export. */
     public void write(OutputStream out) throws IOException {
-        var lines = new ExportLines(out);
+        var lines = new ExportWriter(out);
         lines.begin(head);
         lines.flush();
         finish(lines);
     }
 
-    boolean canContinue(ExportHead begun) {
+    boolean canContinue(ExportHeader begun) {
         return begun.equals(isRevisionGiven ? head : head.at(begun.revision()));
     }
 
-    void writeAfter(ExportedPart done, OutputStream out) throws IOException {
+    void writeAfter(PartialExport done, OutputStream out) throws IOException {
         head = done.head();
         keysBefore = done.keys();
         lastKey = done.lastKey();
-        finish(new ExportLines(out));
+        finish(new ExportWriter(out));
     }
 
-    private void finish(ExportLines lines) throws IOException {
+    private void finish(ExportWriter lines) throws IOException {
         // Revision 0 is a cluster that nobody has written to.
         if (head.revision() > 0) copyWhileItAdvances(lines);
         if (idOf(head.keyspace()) != head.keyspaceId()) {
-            throw new Stopped(
-                    Stopped.Why.KEYSPACE_NOT_FOUND, "the keyspace was deleted during the export");
+            throw new MoveException(
+                    MoveException.Why.KEYSPACE_NOT_FOUND,
+                    "the keyspace was deleted during the export");
         }
         lines.end(keys());
         lines.flush();
     }
 
     /** A range ends with its member. Any other member has the rest, at the same revision. */
-    private void copyWhileItAdvances(ExportLines lines) throws IOException {
+    private void copyWhileItAdvances(ExportWriter lines) throws IOException {
         while (true) {
             long before = progress();
             try {
@@ -97,13 +99,13 @@ public final class Export {
     }
 
     /** Begins at the last key, because the one after the longest key is too long to ask for. */
-    private void copyRest(ExportLines lines) throws IOException {
+    private void copyRest(ExportWriter lines) throws IOException {
         Bytes written = lastKey;
         var rest =
                 RangeQuery.between(
                         written.isEmpty() ? head.prefix() : written, head.prefix().prefixEnd());
         var then = latest.options().withConsistency(Consistency.atRevision(head.revision()));
-        var lifetimes = new ClusterLifetimes(latest);
+        var lifetimes = new ClusterTtlLookup(latest);
         try (RangePages pages = latest.with(then).pages(rest)) {
             while (pages.hasNext()) {
                 var page =

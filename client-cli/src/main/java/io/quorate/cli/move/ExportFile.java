@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorate.cli.move.source.MoveException;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -34,11 +36,12 @@ public final class ExportFile implements Closeable {
         channel = FileChannel.open(part, Set.of(CREATE, READ, WRITE, NOFOLLOW_LINKS), mine);
         try {
             if (channel.tryLock() == null) {
-                throw new Stopped(Stopped.Why.FILE_EXISTS, "another export is writing " + part);
+                throw new MoveException(
+                        MoveException.Why.FILE_EXISTS, "another export is writing " + part);
             }
             // The export that had the lock may have renamed what this one has opened.
             checkNameIsFree();
-        } catch (IOException | Stopped failed) {
+        } catch (IOException | MoveException failed) {
             channel.close();
             throw failed;
         }
@@ -51,8 +54,8 @@ public final class ExportFile implements Closeable {
     /** Writes an export from its beginning. */
     public void write(Export export) throws IOException {
         if (channel.size() > 0) {
-            throw new Stopped(
-                    Stopped.Why.FILE_EXISTS,
+            throw new MoveException(
+                    MoveException.Why.FILE_EXISTS,
                     part + " exists already: continue it with --resume, or delete it");
         }
         export.write(Channels.newOutputStream(channel));
@@ -65,10 +68,10 @@ public final class ExportFile implements Closeable {
             write(export);
             return;
         }
-        var done = ExportedPart.read(Channels.newInputStream(channel));
+        var done = PartialExport.read(Channels.newInputStream(channel));
         if (done.isEmpty() || !export.canContinue(done.get().head())) {
-            throw new Stopped(
-                    Stopped.Why.CANNOT_RESUME,
+            throw new MoveException(
+                    MoveException.Why.CANNOT_RESUME,
                     part + " is not an export of this cluster, keyspace, prefix and revision");
         }
         channel.truncate(done.get().bytes()).position(done.get().bytes());
@@ -87,7 +90,8 @@ public final class ExportFile implements Closeable {
 
     private void checkNameIsFree() {
         if (!Files.exists(file, NOFOLLOW_LINKS)) return;
-        throw new Stopped(Stopped.Why.FILE_EXISTS, "the file " + file + " exists already");
+        throw new MoveException(
+                MoveException.Why.FILE_EXISTS, "the file " + file + " exists already");
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.source.Entry;
+import io.quorate.cli.move.source.KeyTtl;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.Source;
 import io.quorate.client.Bytes;
 import io.quorate.client.Keys;
 import io.quorate.client.Keyspace;
@@ -25,13 +29,13 @@ public final class Import {
     /** After a kill, the next run repeats about this much work. */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Admission admission;
+    private final ImportPolicy policy;
     private final Bytes prefix;
-    private final BiConsumer<Bytes, Fate> refused;
+    private final BiConsumer<Bytes, KeyOutcome> refused;
     private final BooleanSupplier isInterrupted;
-    private final Tally tally = new Tally();
+    private final ImportStats stats = new ImportStats();
     private final AtomicLong progress = new AtomicLong();
-    private Optional<Checkpoint> checkpoint = Optional.empty();
+    private Optional<ImportCheckpoint> checkpoint = Optional.empty();
     private long revision;
     private long expiringKeys;
     private long savedAtNanos;
@@ -42,18 +46,18 @@ public final class Import {
      * @param refused learns of each key that the keyspace cannot take
      */
     public Import(
-            Admission admission,
+            ImportPolicy policy,
             Bytes prefix,
-            BiConsumer<Bytes, Fate> refused,
+            BiConsumer<Bytes, KeyOutcome> refused,
             BooleanSupplier isInterrupted) {
-        this.admission = admission;
+        this.policy = policy;
         this.prefix = prefix;
         this.refused = refused;
         this.isInterrupted = isInterrupted;
     }
 
-    public Tally tally() {
-        return tally;
+    public ImportStats stats() {
+        return stats;
     }
 
     /** How many entries this run has dealt with. */
@@ -61,22 +65,25 @@ public final class Import {
         return progress.get();
     }
 
-    /** A dry run: checks every key and stores none. It stops as the real run would. Returns warnings. */
-    public List<String> rehearse(Source source, KvClient client) throws IOException {
-        Keyspace keyspace = admission.keyspace();
+    /**
+     * A dry run: checks every key and stores none. It stops as the real run would. Returns
+     * warnings.
+     */
+    public List<String> dryRun(Source source, KvClient client) throws IOException {
+        Keyspace keyspace = policy.keyspace();
         revision = source.check(isInterrupted).revision();
         // A quorum keyspace refuses any transaction, also this one, which changes nothing.
         if (keyspace.ring().isPresent())
             client.txn(Txn.when().then(Txn.read(Keys.of(Bytes.utf8("k")))));
-        Source.Position start = tally.position(revision);
-        List<String> warnings = read(source, start, entry -> settle(entry, admission.of(entry)));
-        if (CapacityCheck.isNeeded(keyspace, tally, expiringKeys)) {
+        Source.Position start = stats.position(revision);
+        List<String> warnings = read(source, start, entry -> settle(entry, policy.of(entry)));
+        if (CapacityCheck.isNeeded(keyspace, stats, expiringKeys)) {
             var capacity = new CapacityCheck(keyspace, client);
             read(
                     source,
                     start,
                     entry -> {
-                        if (admission.of(entry) == Fate.STORED) capacity.add(entry);
+                        if (policy.of(entry) == KeyOutcome.STORED) capacity.add(entry);
                     });
         }
         return warnings;
@@ -92,19 +99,19 @@ public final class Import {
             throws IOException {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
-        checkpoint = file.map(path -> new Checkpoint(path, task(checked, cluster)));
+        checkpoint = file.map(path -> new ImportCheckpoint(path, task(checked, cluster)));
         if (checkpoint.isPresent()) {
-            revision = checkpoint.get().restore(tally, client).orElse(revision);
+            revision = checkpoint.get().restore(stats, client).orElse(revision);
         }
         save();
-        List<String> warnings = store(source, new Batches(client, admission, this::settle));
+        List<String> warnings = store(source, new ImportBatcher(client, policy, this::settle));
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;
     }
 
-    private List<String> store(Source source, Batches batches) throws IOException {
+    private List<String> store(Source source, ImportBatcher batches) throws IOException {
         try (Closeable _ = this::save) {
-            List<String> warnings = read(source, tally.position(revision), batches::add);
+            List<String> warnings = read(source, stats.position(revision), batches::add);
             batches.flush();
             return warnings;
         }
@@ -116,21 +123,21 @@ public final class Import {
                 prefix,
                 after,
                 entry -> {
-                    Stopped.check(isInterrupted);
+                    MoveException.check(isInterrupted);
                     sink.accept(entry);
                     if (System.nanoTime() - savedAtNanos > CHECKPOINT_PERIOD_NANOS) save();
                 });
     }
 
-    private void settle(Entry entry, Fate fate) {
-        tally.add(entry, fate);
+    private void settle(Entry entry, KeyOutcome outcome) {
+        stats.add(entry, outcome);
         progress.incrementAndGet();
-        if (!(entry.life() instanceof Life.Endless)) expiringKeys++;
-        if (fate.isRefusal()) refused.accept(entry.key(), fate);
+        if (!(entry.ttl() instanceof KeyTtl.Endless)) expiringKeys++;
+        if (outcome.isRefusal()) refused.accept(entry.key(), outcome);
     }
 
     private void save() throws IOException {
-        if (checkpoint.isPresent()) checkpoint.get().save(revision, tally);
+        if (checkpoint.isPresent()) checkpoint.get().save(revision, stats);
         savedAtNanos = System.nanoTime();
     }
 
@@ -139,8 +146,8 @@ public final class Import {
                 "; ",
                 source.identity(),
                 "cluster " + Long.toHexString(cluster),
-                "keyspace " + admission.keyspace().id(),
+                "keyspace " + policy.keyspace().id(),
                 "prefix " + HexFormat.of().formatHex(prefix.toArray()),
-                "fallback " + admission.fallbackTtl().orElse(Duration.ZERO));
+                "fallback " + policy.fallbackTtl().orElse(Duration.ZERO));
     }
 }

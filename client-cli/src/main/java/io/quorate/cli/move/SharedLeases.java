@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.source.ConcurrentCalls;
 import io.quorate.client.Leases;
 import io.quorate.client.OutcomeUnknownException;
 
@@ -30,7 +31,7 @@ final class SharedLeases {
     /** Grants those of these leases that are new. */
     void grant(Map<String, Duration> ttls) {
         var missing = ttls.keySet().stream().filter(name -> known.get(name) == null).toList();
-        known.putAll(AtOnce.call(missing, name -> grant(ttls.get(name))));
+        known.putAll(ConcurrentCalls.call(missing, name -> grant(ttls.get(name))));
         while (known.size() > KNOWN_MAX) known.pollFirstEntry();
     }
 

@@ -54,11 +54,11 @@ public record Finding(String checker, Verdict verdict) {
             Verdict verdict = SessionGuarantees.check(history, List.of(), IN_SESSIONS);
             findings.add(new Finding("session guarantees", verdict));
         }
-        History pipelined = below(Bursts.PIPELINED, history);
+        History pipelined = below(BurstClient.PIPELINED, history);
         if (pipelined.size() > 0) {
             findings.add(new Finding("order of pipelines", PipelineOrder.check(pipelined)));
         }
-        History fenced = below(Locker.FENCED, history);
+        History fenced = below(LockClient.FENCED, history);
         if (fenced.size() > 0)
             findings.add(new Finding("fences of locks", FenceOrder.check(fenced)));
         return findings;

@@ -43,7 +43,7 @@ final class ListTransactions {
 
     /** The elements of a list; none if the key does not exist. */
     static List<String> elements(Optional<KeyValue> found) {
-        return found.map(kv -> Store.text(kv.value()))
+        return found.map(kv -> OperationExecutor.text(kv.value()))
                 .map(value -> List.of(value.split(",")))
                 .orElse(List.of());
     }
@@ -62,10 +62,10 @@ final class ListTransactions {
      * @return empty if the transaction gave up: it has no effect and never will
      * @throws KvException if the outcome is unknown or a request failed
      */
-    Optional<Done> take(Kv kv, List<Invocation> steps) {
+    Optional<Done> execute(Kv kv, List<Invocation> steps) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Attempt attempted = new Attempt(steps);
-            Optional<Done> done = attempted.take(kv);
+            Optional<Done> done = attempted.execute(kv);
             if (done.isPresent() || attempted.isGivenUp()) return done;
         }
         return Optional.empty();
@@ -89,7 +89,7 @@ final class ListTransactions {
             return isGivenUp;
         }
 
-        Optional<Done> take(Kv kv) {
+        Optional<Done> execute(Kv kv) {
             long seenAt;
             try {
                 seenAt = read(kv);

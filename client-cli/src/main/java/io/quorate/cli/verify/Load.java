@@ -4,7 +4,10 @@ package io.quorate.cli.verify;
 public enum Load {
     /** Only the clients' small requests. */
     NORMAL(50),
-    /** A {@link Flood} besides, and every other write of the {@link Bursts} is large. */
+    /**
+     * A {@link OverloadGenerator} besides, and every other write of the {@link BurstClient} is
+     * large.
+     */
     OVERLOAD(2);
 
     private final int singleRequests;

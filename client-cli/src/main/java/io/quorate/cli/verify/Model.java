@@ -13,7 +13,7 @@ public enum Model {
     SESSIONS,
     /** Both, with the same clients. */
     ALL,
-    /** What a quorum keyspace promises. A {@link QuorumRun} checks it. */
+    /** What a quorum keyspace promises. A {@link QuorumWorkloadRun} checks it. */
     QUORUM;
 
     boolean includesLinearizability() {

@@ -52,7 +52,7 @@ final class ClosedLoopTest {
     @Test
     void onceIssuesEveryNumberInOrder() throws InterruptedException {
         var target = new Counting();
-        Report report = new ClosedLoop(target, 3, 1_000).once();
+        BenchReport report = new ClosedLoop(target, 3, 1_000).once();
         assertEquals(LongStream.range(0, 1_000).boxed().toList(), target.firstIssued);
         assertEquals(1_000, report.latencies().getTotalCount());
         assertEquals(0, target.outstanding);
@@ -69,7 +69,7 @@ final class ClosedLoopTest {
                                     while (loop.soFar() < 2_000) Thread.yield();
                                     loop.stop();
                                 });
-        Report report = loop.run(0, TimeUnit.HOURS.toNanos(1));
+        BenchReport report = loop.run(0, TimeUnit.HOURS.toNanos(1));
         stopper.join();
         assertEquals(5, target.most);
         assertEquals(0, target.outstanding);
@@ -93,7 +93,7 @@ final class ClosedLoopTest {
                         thread.execute(task);
                     }
                 };
-        Report report = new ClosedLoop(atOnce, 2, 1_000_000).once();
+        BenchReport report = new ClosedLoop(atOnce, 2, 1_000_000).once();
         assertEquals(900_000, report.latencies().getTotalCount());
         assertEquals(Map.of("even", 50_000L, "odd", 50_000L), report.errors());
         assertEquals(100_000, report.errorCount());

@@ -65,9 +65,9 @@ final class EtcdTargetTest {
             target.put(0, key, value, 5_000);
             assertArrayEquals(value, target.get(0, key, false, 5_000).value());
             assertArrayEquals(value, target.get(0, key, true, 5_000).value());
-            Report puts = new ClosedLoop(target.puts(50, 16), 8, 50).once();
+            BenchReport puts = new ClosedLoop(target.puts(50, 16), 8, 50).once();
             assertEquals(50, puts.latencies().getTotalCount());
-            Report gets = new ClosedLoop(target.gets(50, false), 8, 50).once();
+            BenchReport gets = new ClosedLoop(target.gets(50, false), 8, 50).once();
             assertEquals(50, gets.latencies().getTotalCount());
             assertArrayEquals(
                     KvTarget.value(49, 16),

@@ -47,7 +47,7 @@ public final class PhasedBench {
                 var loop = new ClosedLoop(target.puts(), clients, keys);
                 var ending = new Ending(input, loop);
                 Thread reader = Thread.ofPlatform().start(ending);
-                Report report = loop.run(0, PHASE_NANOS_MAX);
+                BenchReport report = loop.run(0, PHASE_NANOS_MAX);
                 reader.join();
                 print(phase, report);
                 phase = ending.next;
@@ -79,7 +79,7 @@ public final class PhasedBench {
         }
     }
 
-    private static void print(String phase, Report report) {
+    private static void print(String phase, BenchReport report) {
         System.out.printf(
                 Locale.ROOT,
                 "{\"phase\":\"%s\",\"seconds\":%.1f,\"per_second\":%.1f,\"p50_ms\":%.3f,"

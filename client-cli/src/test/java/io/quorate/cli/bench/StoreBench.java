@@ -87,7 +87,7 @@ public final class StoreBench {
         print("put_1", new ClosedLoop(puts, 1, KEYS).run(warmUpNanos / 2, nanos));
     }
 
-    private static void print(String load, Report report) {
+    private static void print(String load, BenchReport report) {
         System.out.printf(
                 Locale.ROOT,
                 "{\"load\":\"%s\",\"per_second\":%.1f,\"p50_ms\":%.3f,\"p90_ms\":%.3f,"

@@ -37,9 +37,9 @@ final class WorkloadTest {
                     .endpoints(cluster.addresses())
                     .options(RequestOptions.defaults().withTimeout(Duration.ofMinutes(1)))
                     .build();
-    private final Store store = new Store("p/", 0);
-    private final Recording recording = new Recording();
-    private final Bursts bursts = new Bursts(1, client, store, recording, Load.NORMAL);
+    private final OperationExecutor store = new OperationExecutor("p/", 0);
+    private final WorkloadRecorder recording = new WorkloadRecorder();
+    private final BurstClient bursts = new BurstClient(1, client, store, recording, Load.NORMAL);
 
     @AfterEach
     void stop() {
@@ -54,8 +54,8 @@ final class WorkloadTest {
                 .toList();
     }
 
-    private Run.Settings settings(List<String> addresses, int operationsMax) {
-        return new Run.Settings(
+    private WorkloadRun.Settings settings(List<String> addresses, int operationsMax) {
+        return new WorkloadRun.Settings(
                 addresses,
                 "p/",
                 1,
@@ -69,7 +69,8 @@ final class WorkloadTest {
 
     @Test
     void aFenceThatStopsNothingEndsTheRounds() throws InterruptedException {
-        Rounds.Last last = new Rounds(client, settings(cluster.addresses(), 120)).run();
+        WorkloadRounds.Last last =
+                new WorkloadRounds(client, settings(cluster.addresses(), 120)).run();
         assertEquals(List.of("fences of locks"), broken(last.seen()));
         assertEquals(1, last.number());
     }
@@ -98,7 +99,7 @@ final class WorkloadTest {
         client.put(Bytes.utf8("earlier"), Bytes.EMPTY);
         try (var emptied = new FakeCluster(2)) {
             emptied.member(2).meet(Behaviour.refuse(ErrorReason.INVALID));
-            var run = new Run(client, settings(emptied.addresses(), 0));
+            var run = new WorkloadRun(client, settings(emptied.addresses(), 0));
             assertEquals(List.of("order of revisions"), broken(run.run()));
             assertTrue(run.unread().contains(emptied.member(2).address()));
         }
@@ -106,7 +107,7 @@ final class WorkloadTest {
 
     @Test
     void theWorkGoesOnWhenAHistoryIsFull() throws Exception {
-        var rounds = new Rounds(client, settings(cluster.addresses(), 20));
+        var rounds = new WorkloadRounds(client, settings(cluster.addresses(), 20));
         try (var threads = Executors.newVirtualThreadPerTaskExecutor();
                 Watch third = client.watch(WatchQuery.of(Keys.prefix(Bytes.utf8("p/3/"))))) {
             var last = threads.submit(rounds::run);
@@ -124,7 +125,7 @@ final class WorkloadTest {
     @Test
     void rangesOverManyKeysFillAHistorySooner() throws InterruptedException {
         var settings =
-                new Run.Settings(
+                new WorkloadRun.Settings(
                         cluster.addresses(),
                         "p/",
                         1,
@@ -134,7 +135,7 @@ final class WorkloadTest {
                         1,
                         Load.NORMAL,
                         500);
-        var run = new Run(client, settings);
+        var run = new WorkloadRun(client, settings);
         History ofClient = run.run().only(each -> each.client() == 0);
         assertTrue(run.isFull());
         assertEquals(

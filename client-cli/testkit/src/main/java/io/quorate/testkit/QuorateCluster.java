@@ -52,10 +52,10 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     private static QuorateCluster started(int size) {
-        var cluster = new QuorateCluster(Source.cluster(size));
+        var cluster = new QuorateCluster(DistributionLocator.cluster(size));
         try {
             cluster.nodes.forEach(Node::start);
-            Patience.awaitPage("/readyz", cluster.nodes);
+            MemberWaiter.awaitPage("/readyz", cluster.nodes);
             return cluster;
         } catch (Throwable failed) {
             cluster.close();
@@ -80,7 +80,7 @@ public final class QuorateCluster implements AutoCloseable {
     public int leader() {
         List<Node> running = running();
         if (!isMajority(running)) throw new IllegalStateException("most members do not run");
-        return Patience.await("leader", running, () -> leading(running));
+        return MemberWaiter.await("leader", running, () -> leading(running));
     }
 
     /** A leader that was paused may not have heard of the next one yet, whose term is later. */
@@ -132,7 +132,7 @@ public final class QuorateCluster implements AutoCloseable {
         kill(number);
         node(number).start();
         List<Node> running = running();
-        Patience.awaitPage(isMajority(running) ? "/readyz" : "/livez", running);
+        MemberWaiter.awaitPage(isMajority(running) ? "/readyz" : "/livez", running);
     }
 
     private Node node(int number) {

@@ -14,7 +14,7 @@ final class TemporaryDirectory implements AutoCloseable {
     private static final String DELETE = "rm -rf -- \"$1\" || { sleep 1; rm -rf -- \"$1\"; }";
 
     private final Path path;
-    private final Process heir;
+    private final Process transferee;
 
     /** Makes a directory where this JVM keeps its temporary files. */
     TemporaryDirectory() {
@@ -23,7 +23,7 @@ final class TemporaryDirectory implements AutoCloseable {
         } catch (IOException cannotMake) {
             throw new UncheckedIOException(cannotMake);
         }
-        heir = Orphans.atTheEnd(DELETE, path.toString());
+        transferee = Orphans.atTheEnd(DELETE, path.toString());
     }
 
     Path path() {
@@ -33,10 +33,10 @@ final class TemporaryDirectory implements AutoCloseable {
     @Override
     public void close() {
         try {
-            heir.getOutputStream().close();
+            transferee.getOutputStream().close();
         } catch (IOException cannotClose) {
             throw new UncheckedIOException(cannotClose);
         }
-        heir.onExit().join();
+        transferee.onExit().join();
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.adapter.file;
 
 import io.quorate.replica.journal.DiskFile;
-import io.quorate.replica.journal.DiskFull;
+import io.quorate.replica.journal.DiskFullException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ final class ChannelFile implements DiskFile {
             long at = offset;
             while (from.hasRemaining()) at += channel.write(from, at);
         } catch (IOException e) {
-            throw isDiskFull(e) ? new DiskFull("no room in " + path, e) : e;
+            throw isDiskFull(e) ? new DiskFullException("no room in " + path, e) : e;
         }
     }
 
@@ -57,7 +57,7 @@ final class ChannelFile implements DiskFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void sync() throws IOException {
         channel.force(false);
     }
 

@@ -2,7 +2,7 @@ package io.quorate.adapter.file;
 
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
-import io.quorate.replica.journal.DiskFull;
+import io.quorate.replica.journal.DiskFullException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,13 +39,14 @@ public final class FileDisk implements Disk {
     public static FileDisk open(Path directory) throws IOException {
         Path absolute = directory.toAbsolutePath().normalize();
         if (!Files.isDirectory(absolute)) {
-            Path there = absolute;
-            while (there.getParent() != null && !Files.exists(there)) there = there.getParent();
+            Path existing = absolute;
+            while (existing.getParent() != null && !Files.exists(existing))
+                existing = existing.getParent();
             Files.createDirectories(absolute);
             Path made = absolute;
-            while (!made.equals(there)) {
+            while (!made.equals(existing)) {
                 made = made.getParent();
-                force(made);
+                fsync(made);
             }
         }
         return new FileDisk(absolute);
@@ -69,7 +70,7 @@ public final class FileDisk implements Disk {
         Path path = directory.resolve(name);
         FileStore store = Files.getFileStore(directory);
         if (store.getUsableSpace() < bytes) {
-            throw new DiskFull(
+            throw new DiskFullException(
                     "no room for "
                             + bytes
                             + " bytes in "
@@ -90,7 +91,7 @@ public final class FileDisk implements Disk {
             for (long at = 0; at < bytes; at += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
                 file.write(at, zeros);
-                file.force();
+                file.sync();
             }
         } catch (IOException e) {
             file.close();
@@ -126,11 +127,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() throws IOException {
-        force(directory);
+    public void syncDirectory() throws IOException {
+        fsync(directory);
     }
 
-    private static void force(Path directory) throws IOException {
+    private static void fsync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -1,9 +1,9 @@
 package io.quorate.adapter.file;
 
-import io.quorate.replica.journal.JournalAnswers;
+import io.quorate.replica.journal.JournalResponses;
 
 /** Receives the results of a journal's thread. Called on that thread, so it must only post them. */
-public interface JournalListener extends JournalAnswers {
+public interface JournalListener extends JournalResponses {
 
     /**
      * The journal has failed. It writes and acknowledges nothing more, and the process must end.
@@ -17,7 +17,7 @@ public interface JournalListener extends JournalAnswers {
      * @param persists how many requests it acknowledges
      * @param bytes the size of its records
      * @param writeNanos how long the append took
-     * @param forceNanos how long the fsync took
+     * @param syncNanos how long the fsync took
      */
-    void wrote(int persists, long bytes, long writeNanos, long forceNanos);
+    void wrote(int persists, long bytes, long writeNanos, long syncNanos);
 }

@@ -3,10 +3,10 @@ package io.quorate.adapter.file;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Journal;
-import io.quorate.replica.journal.JournalDamaged;
-import io.quorate.replica.journal.JournalWork;
-import io.quorate.replica.journal.JournalWork.Post;
-import io.quorate.replica.journal.JournalWork.Staged;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.journal.JournalQueue;
+import io.quorate.replica.journal.JournalQueue.Request;
+import io.quorate.replica.journal.JournalQueue.Staged;
 
 import java.io.IOException;
 import java.util.List;
@@ -26,18 +26,18 @@ public final class JournalThread implements AutoCloseable {
 
     private final Journal journal;
     private final JournalListener listener;
-    private final AheadThread ahead;
-    private final JournalWork work;
+    private final PreallocatorThread preallocator;
+    private final JournalQueue work;
     private final Thread thread;
 
-    private final ConcurrentLinkedQueue<Post> arrivals = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Request> queue = new ConcurrentLinkedQueue<>();
     private volatile boolean isParked;
     private volatile boolean isClosed;
     private volatile boolean hasFailed;
 
     /** Takes over the journal, on a disk without a reserve. */
     JournalThread(Journal journal, JournalListener listener) {
-        this(journal, Reserve.always(), listener);
+        this(journal, DiskReserve.unlimited(), listener);
     }
 
     /**
@@ -45,30 +45,30 @@ public final class JournalThread implements AutoCloseable {
      *
      * @param reserve if it is gone, there is no space, even if the journal itself would find some
      */
-    public JournalThread(Journal journal, Reserve reserve, JournalListener listener) {
+    public JournalThread(Journal journal, DiskReserve reserve, JournalListener listener) {
         this.journal = journal;
         this.listener = listener;
-        this.ahead = new AheadThread(journal.spares(), reserve, this::wake);
-        this.work = new JournalWork(journal, ahead, listener);
+        this.preallocator = new PreallocatorThread(journal.allocator(), reserve, this::wake);
+        this.work = new JournalQueue(journal, preallocator, listener);
         this.thread = Thread.ofPlatform().name("journal").unstarted(this::run);
     }
 
     /** Starts this thread, and the one that prepares segments. */
     public JournalThread start() {
-        ahead.start();
+        preallocator.start();
         thread.start();
         return this;
     }
 
     /** Drops all records of a group that has ended and has had its last turn. */
-    public void forget(GroupId group) {
-        post(List.of(new Post.Forget(group)));
+    public void removeGroup(GroupId group) {
+        post(List.of(new Request.RemoveGroup(group)));
     }
 
     /** Takes requests. One fsync serves those of one call, if they fit into a batch. */
-    public void post(List<Post> posts) {
+    public void post(List<Request> posts) {
         if (hasFailed) return;
-        arrivals.addAll(posts);
+        queue.addAll(posts);
         if (isParked) wake();
     }
 
@@ -79,14 +79,14 @@ public final class JournalThread implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                takeArrivals();
+                drainQueue();
                 if (turn()) continue;
-                if (isClosed && arrivals.isEmpty()) return;
+                if (isClosed && queue.isEmpty()) return;
                 park();
             }
-        } catch (IOException | JournalDamaged | RuntimeException | Error e) {
+        } catch (IOException | JournalCorruptException | RuntimeException | Error e) {
             hasFailed = true;
-            arrivals.clear();
+            queue.clear();
             listener.failed(e);
         }
     }
@@ -98,18 +98,18 @@ public final class JournalThread implements AutoCloseable {
      */
     private void park() {
         isParked = true;
-        if (arrivals.isEmpty() && !isClosed) LockSupport.park(this);
+        if (queue.isEmpty() && !isClosed) LockSupport.park(this);
         isParked = false;
     }
 
-    private void takeArrivals() throws IOException {
-        for (Post next = arrivals.poll(); next != null; next = arrivals.poll()) work.take(next);
+    private void drainQueue() throws IOException {
+        for (Request next = queue.poll(); next != null; next = queue.poll()) work.take(next);
     }
 
     /** Does what can be done now. Returns whether there was anything. */
-    private boolean turn() throws IOException, JournalDamaged {
-        ahead.fault().ifPresent(JournalThread::fail);
-        work.lookAhead();
+    private boolean turn() throws IOException, JournalCorruptException {
+        preallocator.fault().ifPresent(JournalThread::fail);
+        work.pollPreallocator();
         boolean hasWritten = writeBatch();
         if (!work.hasFetch()) return hasWritten;
         work.fetch();
@@ -125,11 +125,11 @@ public final class JournalThread implements AutoCloseable {
         Optional<Staged> batch = work.stage();
         if (batch.isEmpty()) return false;
         long staged = System.nanoTime();
-        work.force();
-        long forced = System.nanoTime();
+        work.sync();
+        long synced = System.nanoTime();
         Staged done = batch.get();
-        ahead.wrote(done.bytes());
-        listener.wrote(done.persists(), done.bytes(), staged - began, forced - staged);
+        preallocator.wrote(done.bytes());
+        listener.wrote(done.persists(), done.bytes(), staged - began, synced - staged);
         return true;
     }
 
@@ -149,8 +149,8 @@ public final class JournalThread implements AutoCloseable {
                 interrupted = true;
             }
         }
-        ahead.close();
-        ahead.take().ifPresent(journal::offer);
+        preallocator.close();
+        preallocator.take().ifPresent(journal::offer);
         journal.close();
         if (interrupted) Thread.currentThread().interrupt();
     }

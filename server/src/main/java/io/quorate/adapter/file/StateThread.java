@@ -1,8 +1,8 @@
 package io.quorate.adapter.file;
 
-import io.quorate.replica.Arrival;
-import io.quorate.replica.StateWork;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateWorker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,23 +18,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The thread for a group's states on the disk. It runs the tasks that would block the loop, such as flushes and snapshots, one after the other. Any thread may call it. The replica's windows limit how much can wait.
+ * The thread for a group's states on the disk. It runs the tasks that would block the loop, such as
+ * flushes and snapshots, one after the other. Any thread may call it. The replica's windows limit
+ * how much can wait.
  */
-public final class StateThread implements StateWork.Place {
+public final class StateThread implements StateWorker.TaskRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateThread.class);
 
     /** The thread ends after this time without work, so that a quiet group needs none. */
     private static final long IDLE_SECONDS_MAX = 5;
 
-    /** A task on the state directories from outside the replica, for example for a client's snapshot. */
-    public interface Asking<T> {
+    /**
+     * A task on the state directories from outside the replica, for example for a client's
+     * snapshot.
+     */
+    public interface Task<T> {
         /** Runs a task on the state directories. */
-        T of(StateShelf shelf) throws IOException;
+        T of(StateDirectories directories) throws IOException;
     }
 
-    private final StateShelf shelf;
-    private final StateWork work;
+    private final StateDirectories directories;
+    private final StateWorker work;
     private final Consumer<Throwable> fatal;
     private volatile boolean isStopping;
     private final ExecutorService thread =
@@ -51,28 +56,31 @@ public final class StateThread implements StateWork.Place {
      *
      * @param fatal learns of failures that the node does not survive; it must end the process
      */
-    public StateThread(StateShelf shelf, Consumer<Arrival> arrivals, Consumer<Throwable> fatal) {
-        this.shelf = shelf;
-        this.work = new StateWork(shelf, this, arrivals);
+    public StateThread(
+            StateDirectories directories,
+            Consumer<ReplicaInput> arrivals,
+            Consumer<Throwable> fatal) {
+        this.directories = directories;
+        this.work = new StateWorker(directories, this, arrivals);
         this.fatal = fatal;
     }
 
     /** The replica's work on its states, which runs on this thread. */
-    public StateWork work() {
+    public StateWorker work() {
         return work;
     }
 
     @Override
-    public void post(StateWork.Cost cost, StateWork.Piece piece) {
+    public void post(StateWorker.Cost cost, StateWorker.Task piece) {
         if (isStopping) return;
         thread.execute(
                 () -> {
                     if (isStopping) return;
                     try {
                         piece.run();
-                    } catch (RejectedExecutionException unheard) {
+                    } catch (RejectedExecutionException rejected) {
                         // If this node is stopping, the receiver of the result may be gone.
-                        if (!isStopping) fatal.accept(unheard);
+                        if (!isStopping) fatal.accept(rejected);
                     } catch (IOException | RuntimeException | Error broken) {
                         fatal.accept(broken);
                     }
@@ -80,7 +88,7 @@ public final class StateThread implements StateWork.Place {
     }
 
     @Override
-    public void noRoomToFlush() {
+    public void noSpaceToFlush() {
         LOG.error("the disk has no room to flush the store, so the journal grows: free some space");
     }
 
@@ -94,18 +102,18 @@ public final class StateThread implements StateWork.Place {
      *
      * @param then gets the result on this thread; empty if it failed
      */
-    public <T> void ask(Asking<T> asking, Consumer<Optional<T>> then) {
+    public <T> void submit(Task<T> task, Consumer<Optional<T>> then) {
         post(
-                StateWork.Cost.BLOCK,
+                StateWorker.Cost.BLOCK,
                 () -> {
-                    Optional<T> asked;
+                    Optional<T> result;
                     try {
-                        asked = Optional.of(asking.of(shelf));
+                        result = Optional.of(task.of(directories));
                     } catch (IOException failed) {
                         snapshotFailed(failed);
-                        asked = Optional.empty();
+                        result = Optional.empty();
                     }
-                    then.accept(asked);
+                    then.accept(result);
                 });
     }
 
@@ -120,13 +128,14 @@ public final class StateThread implements StateWork.Place {
     /**
      * Waits for the current work, which may read a whole snapshot.
      *
-     * @return whether the thread has ended; the state directories are then still open, and belong to the caller
+     * @return whether the thread has ended; the state directories are then still open, and belong
+     *     to the caller
      */
-    public boolean hasEndedWithin(Duration patience) {
+    public boolean hasEndedWithin(Duration timeout) {
         stop();
         thread.shutdown();
         try {
-            return thread.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return thread.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -138,13 +147,13 @@ public final class StateThread implements StateWork.Place {
      *
      * @return false if the work takes longer; the state directories are then still open
      */
-    public boolean closeShelf(Duration patience) throws IOException {
-        if (!hasEndedWithin(patience)) return false;
-        if (!shelf.flush())
+    public boolean closeDirectories(Duration timeout) throws IOException {
+        if (!hasEndedWithin(timeout)) return false;
+        if (!directories.flush())
             LOG.warn(
                     "did not flush the store, because the disk is full: the journal has"
                             + " all its data");
-        shelf.close();
+        directories.close();
         return true;
     }
 }

@@ -1,13 +1,13 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ForgetClientRequest;
 import io.quorate.v1.ForgetClientResponse;
@@ -24,10 +24,10 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
 
     private static final long TTL_MS_DEFAULT = 600_000;
 
-    private final Writes writes;
-    private final Headers headers;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
 
-    ClientsService(Writes writes, Headers headers) {
+    ClientsService(WriteSubmitter writes, ResponseHeaders headers) {
         this.writes = writes;
         this.headers = headers;
     }
@@ -40,15 +40,16 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
         command(
                 new Command.RegisterClient(TimeUnit.MILLISECONDS.toNanos(ttlMs), order),
                 responses,
-                (outcome, standing) -> registered(outcome, standing, ttlMs));
+                (outcome, position) -> registered(outcome, position, ttlMs));
     }
 
-    private RegisterClientResponse registered(Outcome outcome, Standing standing, long ttlMs) {
+    private RegisterClientResponse registered(
+            Outcome outcome, ReplicaPosition position, long ttlMs) {
         if (!(outcome instanceof Outcome.Registered registered)) {
             throw new InvariantViolation("a registration came out as " + outcome);
         }
         return RegisterClientResponse.newBuilder()
-                .setHeader(headers.ofChange(standing))
+                .setHeader(headers.ofChange(position))
                 .setClientId(registered.client())
                 .setTtlMs(ttlMs)
                 .build();
@@ -57,11 +58,11 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
     @Override
     public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> responses) {
         command(
-                new Command.KeepClient(request.getClientId()),
+                new Command.KeepAliveClient(request.getClientId()),
                 responses,
-                (_, standing) ->
+                (_, position) ->
                         KeepClientResponse.newBuilder()
-                                .setHeader(headers.ofChange(standing))
+                                .setHeader(headers.ofChange(position))
                                 .build());
     }
 
@@ -69,18 +70,18 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
     public void forget(
             ForgetClientRequest request, StreamObserver<ForgetClientResponse> responses) {
         command(
-                new Command.ForgetClient(request.getClientId()),
+                new Command.UnregisterClient(request.getClientId()),
                 responses,
-                (_, standing) ->
+                (_, position) ->
                         ForgetClientResponse.newBuilder()
-                                .setHeader(headers.ofChange(standing))
+                                .setHeader(headers.ofChange(position))
                                 .build());
     }
 
     private <T> void command(
             Command command,
             StreamObserver<T> responses,
-            BiFunction<Outcome, Standing, T> response) {
-        Answers.checked(responses, () -> writes.command(command, responses, response));
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Responses.checked(responses, () -> writes.command(command, responses, response));
     }
 }

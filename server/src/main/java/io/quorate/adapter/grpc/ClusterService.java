@@ -2,19 +2,19 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.ChangeAnswer;
-import io.quorate.replica.Failure;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.AddMembersRequest;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.CheckChangeRequest;
@@ -44,20 +44,20 @@ import java.util.function.BiFunction;
 /** Describes this node and its cluster, and changes its members and its leader. */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
-    private final Headers headers;
-    private final StatusDescription description;
-    private final Arrivals arrivals;
-    private final Failures failures;
+    private final ResponseHeaders headers;
+    private final StatusBuilder description;
+    private final ReplicaMailbox arrivals;
+    private final GrpcErrors failures;
     private final GrpcPeers peers;
-    private final MemberChecks checks;
+    private final MembershipSafetyChecks checks;
 
     ClusterService(
-            Headers headers,
-            StatusDescription description,
-            Arrivals arrivals,
-            Failures failures,
+            ResponseHeaders headers,
+            StatusBuilder description,
+            ReplicaMailbox arrivals,
+            GrpcErrors failures,
             GrpcPeers peers,
-            MemberChecks checks) {
+            MembershipSafetyChecks checks) {
         this.headers = headers;
         this.description = description;
         this.arrivals = arrivals;
@@ -68,19 +68,20 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
-        var answer =
-                new ReadAnswer() {
+        var callback =
+                new ReadCallback() {
                     @Override
-                    public void serve(KeyValueMachine state, Standing standing) {
-                        Answers.send(responses, description.of(arrivals.status(), state, standing));
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        Responses.send(
+                                responses, description.of(arrivals.status(), state, position));
                     }
 
                     @Override
                     public void failed(Failure failure) {
-                        Answers.fail(responses, failures.of(failure));
+                        Responses.fail(responses, failures.of(failure));
                     }
                 };
-        arrivals.post(new Arrival.Read(Arrival.Level.EVENTUAL, answer));
+        arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
     }
 
     @Override
@@ -112,7 +113,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void checkChange(CheckChangeRequest request, StreamObserver<CheckResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
                     failures.requireFirstGroup();
@@ -122,7 +123,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void checkStop(CheckStopRequest request, StreamObserver<CheckResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
                     failures.requireFirstGroup();
@@ -136,7 +137,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             case REMOVE -> changeOf(request.getRemove());
             case REPLACE -> changeOf(request.getReplace());
             case PROMOTE -> changeOf(request.getPromote());
-            case CHANGE_NOT_SET -> throw Failures.invalid("no change is named");
+            case CHANGE_NOT_SET -> throw GrpcErrors.invalid("no change is named");
         };
     }
 
@@ -175,7 +176,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void setWriteQuorum(
             SetWriteQuorumRequest request, StreamObserver<ChangeResponse> responses) {
         var change = new MembershipChange.WriteQuorum(request.getVoters());
-        arrivals.post(new Arrival.Change(change, answer(responses, this::changed)));
+        arrivals.post(new ReplicaInput.Change(change, callback(responses, this::changed)));
     }
 
     @Override
@@ -185,57 +186,59 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         try {
             Optional<NodeId> to =
                     request.getTo().isEmpty() ? Optional.empty() : Optional.of(id(request.getTo()));
-            arrivals.post(new Arrival.Transfer(to, answer(responses, this::transferred)));
+            arrivals.post(new ReplicaInput.Transfer(to, callback(responses, this::transferred)));
         } catch (StatusRuntimeException invalid) {
-            Answers.fail(responses, invalid);
+            Responses.fail(responses, invalid);
         }
     }
 
-    private TransferLeadershipResponse transferred(Standing standing, Optional<NodeId> leader) {
+    private TransferLeadershipResponse transferred(
+            ReplicaPosition position, Optional<NodeId> leader) {
         return TransferLeadershipResponse.newBuilder()
-                .setHeader(headers.ofChange(standing))
+                .setHeader(headers.ofChange(position))
                 .setLeader(leader.map(NodeId::name).orElse(""))
                 .build();
     }
 
     /** Decodes a request. Throws the call's status if the request is malformed. */
-    private interface Asked {
+    private interface ChangeDecoder {
         MembershipChange change();
     }
 
-    private void change(StreamObserver<ChangeResponse> responses, Asked asked) {
+    private void change(StreamObserver<ChangeResponse> responses, ChangeDecoder decoder) {
         try {
             failures.requireFirstGroup();
-            arrivals.post(new Arrival.Change(asked.change(), answer(responses, this::changed)));
+            arrivals.post(
+                    new ReplicaInput.Change(decoder.change(), callback(responses, this::changed)));
         } catch (StatusRuntimeException invalid) {
-            Answers.fail(responses, invalid);
+            Responses.fail(responses, invalid);
         }
     }
 
-    private void changeIfSafe(StreamObserver<ChangeResponse> responses, Asked asked) {
-        Answers.checked(
+    private void changeIfSafe(StreamObserver<ChangeResponse> responses, ChangeDecoder decoder) {
+        Responses.checked(
                 responses,
                 () -> {
                     failures.requireFirstGroup();
-                    checks.guard(asked.change(), responses, () -> change(responses, asked));
+                    checks.guard(decoder.change(), responses, () -> change(responses, decoder));
                 });
     }
 
-    private ChangeResponse changed(Standing standing, Optional<NodeId> leader) {
-        return ChangeResponse.newBuilder().setHeader(headers.ofChange(standing)).build();
+    private ChangeResponse changed(ReplicaPosition position, Optional<NodeId> leader) {
+        return ChangeResponse.newBuilder().setHeader(headers.ofChange(position)).build();
     }
 
-    private <T> ChangeAnswer answer(
-            StreamObserver<T> responses, BiFunction<Standing, Optional<NodeId>, T> done) {
-        return new ChangeAnswer() {
+    private <T> ChangeCallback callback(
+            StreamObserver<T> responses, BiFunction<ReplicaPosition, Optional<NodeId>, T> done) {
+        return new ChangeCallback() {
             @Override
-            public void done(Standing standing, Optional<NodeId> leader) {
-                Answers.send(responses, done.apply(standing, leader));
+            public void done(ReplicaPosition position, Optional<NodeId> leader) {
+                Responses.send(responses, done.apply(position, leader));
             }
 
             @Override
             public void failed(Failure failure) {
-                Answers.fail(responses, failures.of(failure));
+                Responses.fail(responses, failures.of(failure));
             }
         };
     }
@@ -246,36 +249,37 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             NodeId id = id(member.getId());
             checkAddress(id, member.getPeerAddress());
             if (addresses.put(id, member.getPeerAddress()) != null) {
-                throw Failures.invalid(id + " is named twice");
+                throw GrpcErrors.invalid(id + " is named twice");
             }
         }
-        if (addresses.isEmpty()) throw Failures.invalid("no member is named");
+        if (addresses.isEmpty()) throw GrpcErrors.invalid("no member is named");
         return addresses;
     }
 
     /** Checks an address before it is proposed, because every member has to connect to it. */
     private void checkAddress(NodeId id, String address) {
         try {
-            if (Address.parse(address).isSix() && !peers.dialsSix()) {
-                throw Failures.invalid(
+            if (Address.parse(address).isSix() && !peers.supportsIpv6()) {
+                throw GrpcErrors.invalid(
                         "not all members support IPv6 addresses yet: upgrade them, and try again"
                                 + " when the cluster's version is 2");
             }
-        } catch (IllegalArgumentException unfit) {
-            throw Failures.invalid("no member could connect to " + id + ": " + unfit.getMessage());
+        } catch (IllegalArgumentException invalidAddress) {
+            throw GrpcErrors.invalid(
+                    "no member could connect to " + id + ": " + invalidAddress.getMessage());
         }
     }
 
     private static SortedSet<NodeId> ids(List<String> names) {
         var ids = new TreeSet<NodeId>();
         for (String name : names) ids.add(id(name));
-        if (ids.isEmpty()) throw Failures.invalid("no member is named");
+        if (ids.isEmpty()) throw GrpcErrors.invalid("no member is named");
         return ids;
     }
 
     private static NodeId id(String name) {
         if (NodeId.isValid(name)) return new NodeId(name);
-        throw Failures.invalid(
+        throw GrpcErrors.invalid(
                 "a member's id has 1 to 64 characters: letters, digits, '.', '_' and '-'");
     }
 }

@@ -1,15 +1,15 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.command.DigestReport;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestVerdict;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.digest.DigestStatus;
 import io.quorate.v1.CompareDigestsRequest;
 import io.quorate.v1.CompareDigestsResponse;
@@ -17,13 +17,16 @@ import io.quorate.v1.DigestState;
 import io.quorate.v1.DigestsGrpc;
 import io.quorate.v1.MemberDigest;
 
-/** Serves the state digests that the members have reported, which reveal corruption and divergence. On the loop. */
+/**
+ * Serves the state digests that the members have reported, which reveal corruption and divergence.
+ * On the loop.
+ */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 
-    private final Arrivals arrivals;
-    private final Headers headers;
+    private final ReplicaMailbox arrivals;
+    private final ResponseHeaders headers;
 
-    DigestsService(Arrivals arrivals, Headers headers) {
+    DigestsService(ReplicaMailbox arrivals, ResponseHeaders headers) {
         this.arrivals = arrivals;
         this.headers = headers;
     }
@@ -32,26 +35,27 @@ final class DigestsService extends DigestsGrpc.DigestsImplBase {
     public void compare(
             CompareDigestsRequest request, StreamObserver<CompareDigestsResponse> responses) {
         arrivals.post(
-                new Arrival.AskDigests(
-                        (status, standing) -> Answers.send(responses, response(status, standing))));
+                new ReplicaInput.CheckDigests(
+                        (status, position) ->
+                                Responses.send(responses, response(status, position))));
     }
 
-    private CompareDigestsResponse response(DigestStatus status, Standing standing) {
+    private CompareDigestsResponse response(DigestStatus status, ReplicaPosition position) {
         var response =
                 CompareDigestsResponse.newBuilder()
-                        .setHeader(headers.ofRead(standing, Arrival.Level.EVENTUAL))
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
                         .setIndex(status.reports().index())
                         .setVerdict(verdict(status.verdict()))
-                        .setSound(status.isSound());
+                        .setSound(status.isHealthy());
         for (DigestReport report : status.reports().all()) response.addMembers(member(report));
         return response.build();
     }
 
     private static io.quorate.v1.DigestVerdict verdict(DigestVerdict verdict) {
         return switch (verdict) {
-            case DigestVerdict.Alike _ -> io.quorate.v1.DigestVerdict.ALIKE;
-            case DigestVerdict.Unsound _ -> io.quorate.v1.DigestVerdict.UNSOUND;
-            case DigestVerdict.Divided _ -> io.quorate.v1.DigestVerdict.DIVIDED;
+            case DigestVerdict.Consistent _ -> io.quorate.v1.DigestVerdict.ALIKE;
+            case DigestVerdict.Corrupt _ -> io.quorate.v1.DigestVerdict.UNSOUND;
+            case DigestVerdict.Diverged _ -> io.quorate.v1.DigestVerdict.DIVIDED;
         };
     }
 
@@ -60,14 +64,14 @@ final class DigestsService extends DigestsGrpc.DigestsImplBase {
                 MemberDigest.newBuilder()
                         .setNode(report.node().name())
                         .setVoter(report.weight() == DigestReport.Weight.VOTER);
-        return switch (report.said()) {
-            case Said.Comes comes ->
+        return switch (report.result()) {
+            case Result.Computed comes ->
                     member.setState(DigestState.TOLD)
                             .setRevision(comes.revision())
                             .setDigest(Payloads.toWire(comes.digest().encode()))
                             .build();
-            case Said.Damaged _ -> member.setState(DigestState.DAMAGED).build();
-            case Said.Silent _ -> member.setState(DigestState.SILENT).build();
+            case Result.Corrupt _ -> member.setState(DigestState.DAMAGED).build();
+            case Result.Missing _ -> member.setState(DigestState.SILENT).build();
         };
     }
 }

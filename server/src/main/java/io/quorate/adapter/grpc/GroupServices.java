@@ -4,27 +4,27 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ViewReads;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.GroupCalls;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.kv.HistoricalGets;
 import io.quorate.adapter.grpc.kv.KvService;
-import io.quorate.adapter.grpc.kv.PastGets;
 import io.quorate.adapter.grpc.kv.Pipelines;
 import io.quorate.adapter.grpc.kv.RangeReads;
 import io.quorate.adapter.grpc.lock.ElectionsService;
-import io.quorate.adapter.grpc.lock.Locking;
+import io.quorate.adapter.grpc.lock.LockContext;
 import io.quorate.adapter.grpc.lock.LocksService;
-import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
-import io.quorate.adapter.grpc.relay.HandingOn;
-import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.relay.ForwardingChannels;
+import io.quorate.adapter.grpc.relay.LeaderForwarder;
 import io.quorate.adapter.grpc.watch.WatchService;
-import io.quorate.adapter.grpc.watch.WireEvents;
+import io.quorate.adapter.grpc.watch.WireEventCache;
 import io.quorate.core.directory.Directory;
-import io.quorate.replica.Arrivals;
+import io.quorate.replica.api.ReplicaMailbox;
 
 import java.util.List;
 import java.util.function.Supplier;
@@ -34,34 +34,43 @@ final class GroupServices implements GroupCalls {
 
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
-    private final Homes homes;
+    private final KeyspacePlacement homes;
     private final LeasesService leases;
-    private final HandingOn handingOn;
+    private final LeaderForwarder leaderForwarder;
     private final List<BindableService> services;
 
-    GroupServices(Serving node, LeaderLine line, WireEvents events, ServedGroup group) {
+    GroupServices(
+            ServiceContext node,
+            ForwardingChannels channels,
+            WireEventCache events,
+            ServedGroup group) {
         EventLoop loop = node.loop();
         GrpcPeers links = node.links();
-        Arrivals arrivals = group.arrivals();
-        AnswerRoom answers = node.memory().answers();
-        var failures = new Failures(links.directory(), group.id());
-        var headers = new Headers(links.self(), group.id(), node.holdings()::directory);
+        ReplicaMailbox arrivals = group.arrivals();
+        ResponseBudget responseBudget = node.memory().responses();
+        var failures = new GrpcErrors(links.directory(), group.id());
+        var headers = new ResponseHeaders(links.self(), group.id(), node.localGroups()::directory);
         Supplier<Directory> routes =
-                group.id().isFirst() ? node.holdings()::directory : () -> Directory.EMPTY;
+                group.id().isFirst() ? node.localGroups()::directory : () -> Directory.EMPTY;
         var names =
-                new KeyspaceNames(
+                new KeyspaceResolver(
                         arrivals::post,
                         failures,
                         name -> group.keyspace(name, routes.get()),
                         routes);
         var reads =
                 new ViewReads(
-                        names, headers, failures, node.pool(), answers, node.memory().reads());
-        var past = new PastGets(reads);
+                        names,
+                        headers,
+                        failures,
+                        node.pool(),
+                        responseBudget,
+                        node.memory().reads());
+        var historicalGets = new HistoricalGets(reads);
         var ranges = new RangeReads(reads);
-        var writes = new Writes(arrivals, failures, node.calls());
-        var locking =
-                new Locking(
+        var writes = new WriteSubmitter(arrivals, failures, node.calls());
+        var lockContext =
+                new LockContext(
                         arrivals,
                         writes,
                         reads,
@@ -70,7 +79,7 @@ final class GroupServices implements GroupCalls {
                         failures,
                         group.watches(),
                         System::nanoTime);
-        var description = new StatusDescription(links, headers, group, node.holdings());
+        var description = new StatusBuilder(links, headers, group, node.localGroups());
         pipelines =
                 new Pipelines(
                         loop,
@@ -78,33 +87,41 @@ final class GroupServices implements GroupCalls {
                         names,
                         headers,
                         failures,
-                        past,
+                        historicalGets,
                         node.calls(),
                         node.memory());
         maintenance =
                 new MaintenanceService(
                         loop,
-                        Heading.of(arrivals, headers, failures),
+                        HeaderSource.of(arrivals, headers, failures),
                         failures,
                         group.snapshots(),
                         node.backups().another(),
                         System::nanoTime);
-        homes = new Homes(loop, group, node.holdings(), failures, links.directory());
-        handingOn =
-                new HandingOn(
+        homes = new KeyspacePlacement(loop, group, node.localGroups(), failures, links.directory());
+        leaderForwarder =
+                new LeaderForwarder(
                         loop,
-                        line,
-                        () -> links.otherLeader(group.bearings()),
+                        channels,
+                        () -> links.otherLeader(group.engineView()),
                         failures,
                         headers.clusterId());
-        var groups = new GroupsService(links, node.holdings());
-        var surveyor = new Surveyor(node, line, groups, failures);
-        var checks = new MemberChecks(group, node.holdings(), surveyor, headers, failures);
+        var groups = new GroupsService(links, node.localGroups());
+        var surveyor = new ClusterSurveyor(node, channels, groups, failures);
+        var checks =
+                new MembershipSafetyChecks(group, node.localGroups(), surveyor, headers, failures);
         var recovery = new RingRecovery(group, names, surveyor, headers, failures);
         leases = new LeasesService(arrivals, writes, headers, failures);
         services =
                 List.of(
-                        new KvService(names, writes, headers, failures, past, ranges, pipelines),
+                        new KvService(
+                                names,
+                                writes,
+                                headers,
+                                failures,
+                                historicalGets,
+                                ranges,
+                                pipelines),
                         new KeyspacesService(writes, headers, failures, names, homes, recovery),
                         new ClientsService(writes, headers),
                         new WatchService(
@@ -113,12 +130,12 @@ final class GroupServices implements GroupCalls {
                                 failures,
                                 names,
                                 group.watches(),
-                                answers,
+                                responseBudget,
                                 events),
                         leases,
                         new HistoryService(writes, headers),
-                        new LocksService(locking),
-                        new ElectionsService(locking),
+                        new LocksService(lockContext),
+                        new ElectionsService(lockContext),
                         new ClusterService(headers, description, arrivals, failures, links, checks),
                         groups,
                         maintenance,
@@ -133,12 +150,12 @@ final class GroupServices implements GroupCalls {
 
     @Override
     public List<ServerInterceptor> atClientPort() {
-        return List.of(handingOn);
+        return List.of(leaderForwarder);
     }
 
     @Override
     public void stop() {
-        handingOn.stop();
+        leaderForwarder.stop();
         pipelines.stop();
         maintenance.stop();
         leases.stop();

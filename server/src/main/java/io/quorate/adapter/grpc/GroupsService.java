@@ -1,19 +1,19 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
-import io.quorate.core.directory.Following;
 import io.quorate.core.directory.GroupAvailability;
-import io.quorate.core.directory.Home;
-import io.quorate.core.dynamo.Condition;
-import io.quorate.core.engine.Bearings;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.MembershipSync;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.Group;
 import io.quorate.v1.GroupsGrpc;
 import io.quorate.v1.ListGroupsRequest;
@@ -28,65 +28,65 @@ import java.util.SortedSet;
 /** Describes the groups of this node. On the loop. */
 final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
-    private final Headers headers;
+    private final ResponseHeaders headers;
     private final GrpcPeers peers;
-    private final Holdings holdings;
+    private final LocalGroups localGroups;
 
-    GroupsService(GrpcPeers peers, Holdings holdings) {
-        this.headers = new Headers(peers.self());
+    GroupsService(GrpcPeers peers, LocalGroups localGroups) {
+        this.headers = new ResponseHeaders(peers.self());
         this.peers = peers;
-        this.holdings = holdings;
+        this.localGroups = localGroups;
     }
 
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> responses) {
-        Answers.send(responses, list());
+        Responses.send(responses, list());
     }
 
     ListGroupsResponse list() {
-        List<ServedGroup> groups = holdings.groups();
+        List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();
-        Standing standing = Standing.of(first.bearings().round(), first.state());
+        ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
         var response =
                 ListGroupsResponse.newBuilder()
-                        .setHeader(headers.ofRead(standing, Arrival.Level.EVENTUAL));
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL));
         for (ServedGroup group : groups) {
-            if (!holdings.directory().hasEnded(group.id()))
-                response.addGroups(describe(group, first.bearings().members()));
+            if (!localGroups.directory().hasEnded(group.id()))
+                response.addGroups(describe(group, first.engineView().members()));
         }
-        for (ServedRing ring : holdings.rings()) {
-            if (ring.status().get().condition() == Condition.SERVING)
+        for (ServedRing ring : localGroups.rings()) {
+            if (ring.status().get().condition() == ReplicaCondition.SERVING)
                 response.addServingRings(ring.id().value());
         }
-        return response.setCannotWrite(!holdings.canWrite()).build();
+        return response.setCannotWrite(!localGroups.canWrite()).build();
     }
 
     private Group describe(ServedGroup group, Members cluster) {
-        Bearings bearings = group.bearings();
-        Members members = bearings.members();
-        Optional<Home> home = holdings.directory().find(group.id());
+        EngineView engineView = group.engineView();
+        Members members = engineView.members();
+        Optional<KeyspaceLocation> home = localGroups.directory().find(group.id());
         return Group.newBuilder()
                 .setNumber(group.id().value())
                 .setKeyspace(home.map(found -> found.keyspace().name()).orElse(""))
                 .setEngine(group.engine().word())
-                .setRole(StatusDescription.role(bearings.role()))
-                .setLeader(bearings.leader().map(NodeId::name).orElse(""))
-                .setTerm(bearings.round())
+                .setRole(StatusBuilder.role(engineView.role()))
+                .setLeader(engineView.leader().map(NodeId::name).orElse(""))
+                .setTerm(engineView.round())
                 .setRevision(group.state().revision())
-                .setCommitIndex(bearings.commitIndex())
+                .setCommitIndex(engineView.commitIndex())
                 .setAppliedIndex(group.state().applied().index())
                 .setStoreBytes(group.storage().storeBytes())
                 .addAllVoters(names(members.voters()))
                 .addAllJointVoters(names(jointVoters(members)))
                 .setWriteQuorum(members.writeQuorum())
-                .setWhyBehind(whyBehind(bearings, cluster))
+                .setWhyBehind(whyBehind(engineView, cluster))
                 .build();
     }
 
-    private String whyBehind(Bearings group, Members cluster) {
+    private String whyBehind(EngineView group, Members cluster) {
         Members members = group.members();
         if (cluster.isEmpty() || cluster.isChanging() || members.isEmpty()) return "";
-        if (Following.hasMembersOf(members, cluster)) return "";
+        if (MembershipSync.hasMembersOf(members, cluster)) return "";
         SortedSet<NodeId> up = peers.up();
         return new GroupAvailability(
                         members.voters(),

@@ -9,35 +9,35 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.call.CallTracing;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.MeantForHere;
+import io.quorate.adapter.grpc.call.CallTracerFactory;
+import io.quorate.adapter.grpc.call.ClusterIdCheck;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
-import io.quorate.adapter.grpc.memory.Bounding;
-import io.quorate.adapter.grpc.memory.CallFigures;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.memory.EarlyRequests;
-import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.memory.CallMemoryStats;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.memory.InboundBufferLimiter;
+import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.adapter.grpc.memory.RequestStreams;
-import io.quorate.adapter.grpc.memory.UnreadAnswers;
+import io.quorate.adapter.grpc.memory.SlowClientEvictor;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.PeerService;
 import io.quorate.adapter.grpc.relay.ExpiredWriteFilter;
-import io.quorate.adapter.grpc.relay.LeaderLine;
+import io.quorate.adapter.grpc.relay.ForwardingChannels;
 import io.quorate.adapter.grpc.relay.MemberForwarder;
-import io.quorate.adapter.grpc.transport.Connections;
-import io.quorate.adapter.grpc.transport.Gathering;
+import io.quorate.adapter.grpc.transport.ConnectionTracker;
+import io.quorate.adapter.grpc.transport.FairReadScheduler;
+import io.quorate.adapter.grpc.transport.IdleClientCloser;
 import io.quorate.adapter.grpc.transport.KeepAlive;
-import io.quorate.adapter.grpc.transport.ReadsAhead;
-import io.quorate.adapter.grpc.transport.ReadsInTurn;
-import io.quorate.adapter.grpc.transport.RefusedUploads;
-import io.quorate.adapter.grpc.transport.Silence;
+import io.quorate.adapter.grpc.transport.PeerReadAhead;
+import io.quorate.adapter.grpc.transport.RefusedUploadCanceller;
 import io.quorate.adapter.grpc.transport.Sockets;
-import io.quorate.adapter.grpc.watch.WireEvents;
+import io.quorate.adapter.grpc.transport.WriteCoalescer;
+import io.quorate.adapter.grpc.watch.WireEventCache;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Failure;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.node.Mailboxes;
 
 import java.io.IOException;
@@ -80,24 +80,25 @@ public final class GrpcServers {
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
     /** How often calls that wait for the response budget are checked. */
-    private static final long ROOM_MILLIS = 2;
+    private static final long BUDGET_RETRY_MILLIS = 2;
 
     private static final long HANDSHAKE_SECONDS_MAX = 10;
 
     private final EventLoop loop;
     private final HealthStatusManager health = new HealthStatusManager();
-    private final Serving serving;
-    private final ByGroup groups;
+    private final ServiceContext context;
+    private final GroupRouter groups;
     private final Server clients;
     private final Server peers;
-    private final Connections clientConnections;
+    private final ConnectionTracker clientConnections;
     private final CallMemory memory;
-    private final LeaderLine line;
-    private final WireEvents events = new WireEvents(WIRE_EVENT_BYTES_MAX);
+    private final ForwardingChannels channels;
+    private final WireEventCache events = new WireEventCache(WIRE_EVENT_BYTES_MAX);
 
-    private final PeerService fromPeers;
-    private final Connections peerConnections = new Connections(PEER_CONNECTIONS_MAX, this::equip);
-    private final EarlyRequests early;
+    private final PeerService peerService;
+    private final ConnectionTracker peerConnections =
+            new ConnectionTracker(PEER_CONNECTIONS_MAX, this::addHandlers);
+    private final InboundBufferLimiter readAheadLimiter;
 
     /**
      * Creates the servers without listening yet.
@@ -106,107 +107,111 @@ public final class GrpcServers {
      * @param connectionsMax the limit on clients' connections
      */
     public GrpcServers(
-            Serving serving,
+            ServiceContext context,
             InetSocketAddress clientListen,
             InetSocketAddress peerListen,
             Mailboxes mailboxes,
             int connectionsMax) {
-        this.serving = serving;
-        this.loop = serving.loop();
-        this.memory = serving.memory();
-        this.groups = new ByGroup(serving);
-        GrpcPeers links = serving.links();
-        var turns = new ReadsInTurn(loop, System::nanoTime);
+        this.context = context;
+        this.loop = context.loop();
+        this.memory = context.memory();
+        this.groups = new GroupRouter(context);
+        GrpcPeers links = context.links();
+        var readScheduler = new FairReadScheduler(loop, System::nanoTime);
         clientConnections =
-                new Connections(
+                new ConnectionTracker(
                         connectionsMax,
                         pipeline ->
-                                equip(pipeline)
-                                        .addFirst(turns.join(), new Silence(KeepAlive.USUAL)));
-        var tracing = new CallTracing(serving.calls());
-        line = new LeaderLine(loop, memory.buffers());
-        fromPeers = new PeerService(links, mailboxes);
-        var bounding = new Bounding(memory, new Failures(links.directory()));
-        List<Connections> ports = List.of(clientConnections, peerConnections);
+                                addHandlers(pipeline)
+                                        .addFirst(
+                                                readScheduler.newHandler(),
+                                                new IdleClientCloser(KeepAlive.DEFAULT)));
+        var tracing = new CallTracerFactory(context.calls());
+        channels = new ForwardingChannels(loop, memory.buffers());
+        peerService = new PeerService(links, mailboxes);
+        var memoryLimiter = new MemoryLimiter(memory, new GrpcErrors(links.directory()));
+        List<ConnectionTracker> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
-        var expiredWrites = new ExpiredWriteFilter(serving.pausedNanos());
-        var meantForHere =
-                new MeantForHere(
+        var expiredWrites = new ExpiredWriteFilter(context.pausedNanos());
+        var clusterIdCheck =
+                new ClusterIdCheck(
                         links.self().clusterId(),
                         () ->
-                                serving.refusal()
+                                context.refusal()
                                         .get()
                                         .filter(Failure.DiskLost.class::isInstance)
-                                        .map(new Failures(links.directory())::of));
+                                        .map(new GrpcErrors(links.directory())::of));
         var forwarder =
                 new MemberForwarder(
                         loop,
-                        line,
+                        channels,
                         links.self(),
-                        () -> serving.holdings().groups().getFirst().bearings().members(),
-                        headers -> new Failures(links.directory(), ByGroup.named(headers)));
+                        () -> context.localGroups().groups().getFirst().engineView().members(),
+                        headers -> new GrpcErrors(links.directory(), GroupRouter.groupOf(headers)));
         clients =
-                builder(clientListen, clientConnections, KeepAlive.OF_CLIENTS)
+                builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
-                        .addStreamTracerFactory(Metered.factory(memory, loop))
+                        .addStreamTracerFactory(CallMeter.factory(memory, loop))
                         .intercept(forwarder)
-                        .intercept(bounding)
+                        .intercept(memoryLimiter)
                         .intercept(streams)
                         .intercept(expiredWrites)
-                        .intercept(meantForHere)
-                        .addServices(groups.services(ByGroup.Port.CLIENTS))
+                        .intercept(clusterIdCheck)
+                        .addServices(groups.services(GroupRouter.Port.CLIENTS))
                         .addService(health.getHealthService())
                         .build();
-        tracing.serve(clients.getServices());
-        memory.answers().tickBy(this::runSoon);
-        early = new EarlyRequests(ports, streams, memory.answers(), loop);
-        every(UnreadAnswers.LOOK_MILLIS, early::look);
-        for (Connections connections : ports) {
-            var unread = new UnreadAnswers(connections, memory.answers());
-            every(UnreadAnswers.LOOK_MILLIS, () -> unread.look(System.nanoTime()));
+        tracing.setServices(clients.getServices());
+        memory.responses().setTimer(this::runSoon);
+        readAheadLimiter = new InboundBufferLimiter(ports, streams, memory.responses(), loop);
+        scheduleEvery(SlowClientEvictor.CHECK_MILLIS, readAheadLimiter::check);
+        for (ConnectionTracker connections : ports) {
+            var slowClients = new SlowClientEvictor(connections, memory.responses());
+            scheduleEvery(
+                    SlowClientEvictor.CHECK_MILLIS, () -> slowClients.check(System.nanoTime()));
         }
-        NettyServerBuilder ofPeers =
-                builder(peerListen, peerConnections, KeepAlive.USUAL)
+        NettyServerBuilder peerBuilder =
+                builder(peerListen, peerConnections, KeepAlive.DEFAULT)
                         .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
-                        .addStreamTracerFactory(Metered.ofHandedOn(memory, loop))
+                        .addStreamTracerFactory(CallMeter.ofForwarded(memory, loop))
                         .addService(
                                 ServerInterceptors.intercept(
-                                        fromPeers, new ReadsAhead(peerConnections)));
-        for (ServerServiceDefinition service : groups.services(ByGroup.Port.PEERS)) {
-            ofPeers.addService(
+                                        peerService, new PeerReadAhead(peerConnections)));
+        for (ServerServiceDefinition service : groups.services(GroupRouter.Port.PEERS)) {
+            peerBuilder.addService(
                     ServerInterceptors.interceptForward(
-                            service, meantForHere, expiredWrites, streams, bounding));
+                            service, clusterIdCheck, expiredWrites, streams, memoryLimiter));
         }
-        peers = ofPeers.build();
+        peers = peerBuilder.build();
         setServing(false);
     }
 
     /** Adds what the connections of both ports need. */
-    private ChannelPipeline equip(ChannelPipeline connection) {
-        return connection.addFirst(new Gathering(), early, new RefusedUploads());
+    private ChannelPipeline addHandlers(ChannelPipeline connection) {
+        return connection.addFirst(
+                new WriteCoalescer(), readAheadLimiter, new RefusedUploadCanceller());
     }
 
-    private void every(long millis, Runnable task) {
+    private void scheduleEvery(long millis, Runnable task) {
         var _ = loop.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** If the loop has ended, the node is stopping, and the task does not matter. */
     private void runSoon(Runnable task) {
         try {
-            var _ = loop.schedule(task, ROOM_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(task, BUDGET_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException ended) {
             if (!loop.isShuttingDown()) throw ended;
         }
     }
 
     private NettyServerBuilder builder(
-            InetSocketAddress listen, Connections connections, KeepAlive keepAlive) {
+            InetSocketAddress listen, ConnectionTracker connections, KeepAlive keepAlive) {
         return keepAlive
-                .on(NettyServerBuilder.forAddress(listen))
+                .applyTo(NettyServerBuilder.forAddress(listen))
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .channelFactory(() -> Sockets.server(connections))
@@ -228,12 +233,12 @@ public final class GrpcServers {
 
     /** Serves a consensus group from now on. On the loop. */
     public void serve(ServedGroup group) {
-        groups.add(group.id(), new GroupServices(serving, line, events, group));
+        groups.add(group.id(), new GroupServices(context, channels, events, group));
     }
 
     /** Serves a ring from now on. On the loop. */
     public void serve(ServedRing ring, SnapshotSource snapshots) {
-        groups.add(ring.id(), new RingServices(serving, ring, snapshots));
+        groups.add(ring.id(), new RingServices(context, ring, snapshots));
     }
 
     /** Stops serving a group that has ended. On the loop. */
@@ -247,11 +252,11 @@ public final class GrpcServers {
     }
 
     /** The memory that clients' calls take. */
-    public CallFigures calls() {
-        return new CallFigures(
+    public CallMemoryStats calls() {
+        return new CallMemoryStats(
                 memory.calls().get(),
                 memory.requests().held(),
-                memory.answers().held(),
+                memory.responses().held(),
                 memory.reads().views().get());
     }
 
@@ -291,13 +296,13 @@ public final class GrpcServers {
     }
 
     /**
-     * Ends all open calls. It waits a short time until clients have their responses, and as long for
-     * the members that have forwarded calls.
+     * Ends all open calls. It waits a short time until clients have their responses, and as long
+     * for the members that have forwarded calls.
      */
     public void stopNow(long waitMillis) {
         end(clients, waitMillis);
-        loop.execute(line::close);
-        loop.execute(fromPeers::stop);
+        loop.execute(channels::close);
+        loop.execute(peerService::stop);
         end(peers, waitMillis);
     }
 

@@ -1,13 +1,13 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompactResponse;
 import io.quorate.v1.HistoryGrpc;
@@ -15,10 +15,10 @@ import io.quorate.v1.HistoryGrpc;
 /** Serves the compaction of old revisions. */
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
-    private final Writes writes;
-    private final Headers headers;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
 
-    HistoryService(Writes writes, Headers headers) {
+    HistoryService(WriteSubmitter writes, ResponseHeaders headers) {
         this.writes = writes;
         this.headers = headers;
     }
@@ -26,15 +26,15 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
     @Override
     public void compact(CompactRequest request, StreamObserver<CompactResponse> responses) {
         var command = new Command.Compact(request.getRevision());
-        Answers.checked(responses, () -> writes.command(command, responses, this::compacted));
+        Responses.checked(responses, () -> writes.command(command, responses, this::compacted));
     }
 
-    private CompactResponse compacted(Outcome outcome, Standing standing) {
+    private CompactResponse compacted(Outcome outcome, ReplicaPosition position) {
         if (!(outcome instanceof Outcome.Compacted(long floor, long revision))) {
             throw new InvariantViolation("a compaction came out as " + outcome);
         }
         return CompactResponse.newBuilder()
-                .setHeader(headers.ofChange(standing, revision))
+                .setHeader(headers.ofChange(position, revision))
                 .setCompactedRevision(floor)
                 .build();
     }

@@ -1,16 +1,16 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Asker;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
-import io.quorate.adapter.grpc.call.Token;
-import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
+import io.quorate.adapter.grpc.dynamo.RingKeyspaceService;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
@@ -19,7 +19,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Route;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
@@ -42,38 +42,38 @@ import java.util.function.IntConsumer;
 /** Creates, describes, alters and deletes keyspaces. */
 final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
-    private final Writes writes;
-    private final Headers headers;
-    private final Failures failures;
-    private final KeyspaceNames names;
-    private final Homes homes;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+    private final KeyspaceResolver names;
+    private final KeyspacePlacement placement;
     private final RingRecovery recovery;
 
     KeyspacesService(
-            Writes writes,
-            Headers headers,
-            Failures failures,
-            KeyspaceNames names,
-            Homes homes,
+            WriteSubmitter writes,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            KeyspaceResolver names,
+            KeyspacePlacement placement,
             RingRecovery recovery) {
         this.recovery = recovery;
         this.writes = writes;
         this.headers = headers;
         this.failures = failures;
         this.names = names;
-        this.homes = homes;
+        this.placement = placement;
     }
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
         if (request.getReplication() == Replication.QUORUM) {
-            createHome(
+            createOutsideFirstGroup(
                     request,
-                    members -> RingKeyspaces.found(request, members, homes.zones()),
+                    members -> RingKeyspaceService.newRoute(request, members, placement.zones()),
                     responses);
             return;
         }
-        Answers.checked(
+        Responses.checked(
                 responses, () -> change(creation(request), request.getContext(), responses));
     }
 
@@ -81,38 +81,40 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     public void createInNewGroup(
             CreateKeyspaceInNewGroupRequest request, StreamObserver<KeyspaceResponse> responses) {
         if (request.getKeyspace().getReplication() == Replication.QUORUM) {
-            Answers.fail(responses, Failures.invalid("a quorum keyspace has no consensus group"));
+            Responses.fail(
+                    responses, GrpcErrors.invalid("a quorum keyspace has no consensus group"));
             return;
         }
-        createHome(
+        createOutsideFirstGroup(
                 request.getKeyspace(),
-                members -> new Route.InGroup(homes.engine(request.getEngine()), members),
+                members -> new Route.InGroup(placement.engine(request.getEngine()), members),
                 responses);
     }
 
     /**
      * Reads first, because a member that has just started may not know the cluster's version yet.
      */
-    private void createHome(
+    private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
-            Function<Members, Route> placing,
+            Function<Members, Route> routeOf,
             StreamObserver<KeyspaceResponse> responses) {
         Runnable create =
                 () -> {
                     var command =
-                            new Command.CreateHome(
-                                    creation(request), placing.apply(homes.ground()));
-                    var counted = homes.withRoom(request.getName(), responses);
-                    Answers.checked(counted, () -> change(command, request.getContext(), counted));
+                            new Command.CreateRoutedKeyspace(
+                                    creation(request), routeOf.apply(placement.placementMembers()));
+                    var counted = placement.reserveCapacity(request.getName(), responses);
+                    Responses.checked(
+                            counted, () -> change(command, request.getContext(), counted));
                 };
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
                     failures.requireFirstGroup();
                     names.confirm(
                             Keyspaces.DEFAULT_NAME,
-                            Asker.of(responses, failures),
-                            _ -> Answers.checked(responses, create));
+                            FailureCallback.of(responses, failures),
+                            _ -> Responses.checked(responses, create));
                 });
     }
 
@@ -128,13 +130,14 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
         if (request.hasQuorum() && request.getReplication() != Replication.QUORUM) {
-            throw Failures.invalid("copies, R and W are only for quorum keyspaces");
+            throw GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
         }
         return switch (request.getReplication()) {
             case QUORUM -> Keyspace.Replication.QUORUM;
             case REPLICATION_UNSPECIFIED, CONSENSUS -> Keyspace.Replication.CONSENSUS;
             case UNRECOGNIZED ->
-                    throw Failures.invalid("unknown replication " + request.getReplicationValue());
+                    throw GrpcErrors.invalid(
+                            "unknown replication " + request.getReplicationValue());
         };
     }
 
@@ -151,7 +154,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                         request.hasValueBytesMax()
                                 ? OptionalLong.of(request.getValueBytesMax())
                                 : OptionalLong.empty());
-        named(
+        resolveName(
                 names,
                 request.getName(),
                 responses,
@@ -164,29 +167,29 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void delete(DeleteKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
-        named(
-                names.with(homes::onRing),
+        resolveName(
+                names.with(placement::quorumKeyspace),
                 request.getName(),
                 responses,
                 id ->
                         change(
                                 new Command.DeleteKeyspace(id),
                                 request.getContext(),
-                                homes.onceFree(responses)));
+                                placement.afterNameIsFree(responses)));
     }
 
     @Override
     public void recover(
             RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> responses) {
-        Answers.checked(responses, () -> recovery.recover(request, responses));
+        Responses.checked(responses, () -> recovery.recover(request, responses));
     }
 
-    private static void named(
-            KeyspaceNames names,
+    private static void resolveName(
+            KeyspaceResolver names,
             String name,
             StreamObserver<KeyspaceResponse> responses,
             IntConsumer then) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
                     Requests.check(Keyspaces.whyInvalidName(name));
@@ -196,44 +199,45 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     private void change(
             Command command, RequestContext context, StreamObserver<KeyspaceResponse> responses) {
-        Optional<Token> session = headers.session(context);
+        Optional<SessionTokenState> session = headers.session(context);
         writes.command(
-                command, responses, (outcome, standing) -> changed(outcome, standing, session));
+                command, responses, (outcome, position) -> changed(outcome, position, session));
     }
 
-    private KeyspaceResponse changed(Outcome outcome, Standing standing, Optional<Token> session) {
+    private KeyspaceResponse changed(
+            Outcome outcome, ReplicaPosition position, Optional<SessionTokenState> session) {
         if (!(outcome instanceof Outcome.OfKeyspace(long revision, Keyspace keyspace))) {
             throw new InvariantViolation("a keyspace's command came out as " + outcome);
         }
         return KeyspaceResponse.newBuilder()
-                .setHeader(headers.ofWrite(standing, revision, session))
-                .setKeyspace(homes.described(keyspace))
+                .setHeader(headers.ofWrite(position, revision, session))
+                .setKeyspace(placement.toWire(keyspace))
                 .build();
     }
 
     @Override
     public void describe(
             DescribeKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
-                    ReadLevel level = now(request.getContext());
+                    ReadLevel level = currentLevel(request.getContext());
                     Requests.check(Keyspaces.whyInvalidName(request.getName()));
                     names.read(
                             level::read,
                             request.getName(),
-                            Asker.of(responses, failures),
-                            (state, standing, _) -> {
+                            FailureCallback.of(responses, failures),
+                            (state, position, _) -> {
                                 var response =
                                         KeyspaceResponse.newBuilder()
-                                                .setHeader(level.header(headers, standing));
+                                                .setHeader(level.header(headers, position));
                                 state.keyspaces()
                                         .named(request.getName())
                                         .ifPresent(
                                                 found ->
                                                         response.setKeyspace(
-                                                                homes.described(found)));
-                                Answers.send(responses, response.build());
+                                                                placement.toWire(found)));
+                                Responses.send(responses, response.build());
                             });
                 });
     }
@@ -241,31 +245,31 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void list(
             ListKeyspacesRequest request, StreamObserver<ListKeyspacesResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> {
                     failures.requireFirstGroup();
-                    ReadLevel level = now(request.getContext());
+                    ReadLevel level = currentLevel(request.getContext());
                     names.read(
                             level::read,
                             Keyspaces.DEFAULT_NAME,
-                            Asker.of(responses, failures),
-                            (_, standing, _) -> {
+                            FailureCallback.of(responses, failures),
+                            (_, position, _) -> {
                                 var response =
                                         ListKeyspacesResponse.newBuilder()
-                                                .setHeader(level.header(headers, standing));
-                                homes.keyspaces().stream()
-                                        .map(homes::described)
+                                                .setHeader(level.header(headers, position));
+                                placement.keyspaces().stream()
+                                        .map(placement::toWire)
                                         .forEach(response::addKeyspaces);
-                                Answers.send(responses, response.build());
+                                Responses.send(responses, response.build());
                             });
                 });
     }
 
-    private ReadLevel now(RequestContext context) {
+    private ReadLevel currentLevel(RequestContext context) {
         ReadLevel level = ReadLevel.of(context, headers);
         if (level instanceof ReadLevel.AtRevision) {
-            throw Failures.invalid("keyspaces cannot be read at a past revision");
+            throw GrpcErrors.invalid("keyspaces cannot be read at a past revision");
         }
         return level;
     }

@@ -2,21 +2,21 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.memory.Bounding;
-import io.quorate.adapter.grpc.memory.Metered;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.memory.MemoryLimiter;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Failure;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeaseResponse;
@@ -37,13 +37,17 @@ import java.util.function.BiFunction;
 /** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
-    private final Arrivals arrivals;
-    private final Writes writes;
-    private final Headers headers;
-    private final Failures failures;
-    private final Set<KeepAlives> streams = new LinkedHashSet<>();
+    private final ReplicaMailbox arrivals;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+    private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
 
-    LeasesService(Arrivals arrivals, Writes writes, Headers headers, Failures failures) {
+    LeasesService(
+            ReplicaMailbox arrivals,
+            WriteSubmitter writes,
+            ResponseHeaders headers,
+            GrpcErrors failures) {
         this.arrivals = arrivals;
         this.writes = writes;
         this.headers = headers;
@@ -58,12 +62,12 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     @Override
     public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> responses) {
-        command(new Command.KeepLease(request.getLease()), responses, this::leased);
+        command(new Command.KeepAliveLease(request.getLease()), responses, this::leased);
     }
 
     @Override
     public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> responses) {
-        command(new Command.LookAtLease(request.getLease()), responses, this::leased);
+        command(new Command.LeaseTimeToLive(request.getLease()), responses, this::leased);
     }
 
     @Override
@@ -72,7 +76,8 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     /**
-     * Takes the next request only when the last one is answered, and serves it only when that response was sent. So a client that does not read has at most one response waiting here.
+     * Takes the next request only when the last one is answered, and serves it only when that
+     * response was sent. So a client that does not read has at most one response waiting here.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {
@@ -80,7 +85,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         call.disableAutoRequest();
         call.setOnReadyThreshold(1);
         call.request(1);
-        return new KeepAlives(call);
+        return new KeepAliveStream(call);
     }
 
     /** Ends the streams of renewals. An idle one would keep an ended group's state in memory. */
@@ -88,21 +93,21 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
     }
 
-    private final class KeepAlives implements StreamObserver<KeepLeaseRequest> {
+    private final class KeepAliveStream implements StreamObserver<KeepLeaseRequest> {
 
         private final ServerCallStreamObserver<LeaseResponse> call;
         private Optional<Command> waiting = Optional.empty();
-        private boolean isUnderWay;
+        private boolean isInFlight;
         private boolean isLast;
         private boolean isRefused;
-        private Failure refusal = Bounding.TOO_MANY_REQUESTS;
+        private Failure refusal = MemoryLimiter.TOO_MANY_REQUESTS;
         private boolean isEnded;
 
-        KeepAlives(ServerCallStreamObserver<LeaseResponse> call) {
+        KeepAliveStream(ServerCallStreamObserver<LeaseResponse> call) {
             this.call = call;
             call.setOnCancelHandler(this::ended);
             call.setOnReadyHandler(this::serve);
-            Metered.ofCall().whenTooMuch(() -> refuse(Bounding.TOO_MANY_REQUESTS));
+            CallMeter.ofCall().onOverload(() -> refuse(MemoryLimiter.TOO_MANY_REQUESTS));
             streams.add(this);
         }
 
@@ -110,15 +115,15 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         private void refuse(Failure why) {
             isRefused = true;
             refusal = why;
-            if (waiting.isPresent() || !isUnderWay) end();
+            if (waiting.isPresent() || !isInFlight) end();
             waiting = Optional.empty();
         }
 
         @Override
         public void onNext(KeepLeaseRequest request) {
             if (isRefused) return;
-            isUnderWay = true;
-            waiting = Optional.of(new Command.KeepLease(request.getLease()));
+            isInFlight = true;
+            waiting = Optional.of(new Command.KeepAliveLease(request.getLease()));
             serve();
         }
 
@@ -126,11 +131,11 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             if (waiting.isEmpty() || !call.isReady()) return;
             Command keep = waiting.get();
             waiting = Optional.empty();
-            command(keep, answers(), LeasesService.this::leased);
+            command(keep, responseObserver(), LeasesService.this::leased);
         }
 
         /** Passes one command's response on, and takes the next request. */
-        private StreamObserver<LeaseResponse> answers() {
+        private StreamObserver<LeaseResponse> responseObserver() {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(LeaseResponse response) {
@@ -145,7 +150,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
                 @Override
                 public void onCompleted() {
-                    isUnderWay = false;
+                    isInFlight = false;
                     if (isLast || isRefused) end();
                     else if (!isEnded) call.request(1);
                 }
@@ -160,7 +165,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         @Override
         public void onCompleted() {
             isLast = true;
-            if (!isUnderWay) end();
+            if (!isInFlight) end();
         }
 
         private void ended() {
@@ -178,40 +183,41 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     @Override
     public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> responses) {
-        var answer =
-                new ReadAnswer() {
+        var callback =
+                new ReadCallback() {
                     @Override
-                    public void serve(KeyValueMachine state, Standing standing) {
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
                         var response =
                                 ListLeasesResponse.newBuilder()
                                         .setHeader(
                                                 headers.ofRead(
-                                                        standing, Arrival.Level.LINEARIZABLE));
-                        Answers.send(responses, response.addAllLeases(state.leases()).build());
+                                                        position,
+                                                        ReplicaInput.ReadLevel.LINEARIZABLE));
+                        Responses.send(responses, response.addAllLeases(state.leases()).build());
                     }
 
                     @Override
                     public void failed(Failure failure) {
-                        Answers.fail(responses, failures.of(failure));
+                        Responses.fail(responses, failures.of(failure));
                     }
                 };
-        arrivals.post(new Arrival.Read(Arrival.Level.LINEARIZABLE, answer));
+        arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
     }
 
-    private LeaseResponse leased(Outcome outcome, Standing standing) {
+    private LeaseResponse leased(Outcome outcome, ReplicaPosition position) {
         if (!(outcome instanceof Outcome.Leased leased)) throw unexpected(outcome);
         return LeaseResponse.newBuilder()
-                .setHeader(headers.ofChange(standing))
+                .setHeader(headers.ofChange(position))
                 .setLease(leased.lease())
                 .setTtlMs(TimeUnit.NANOSECONDS.toMillis(leased.ttlNanos()))
                 .setLeftMs(TimeUnit.NANOSECONDS.toMillis(leased.leftNanos()))
                 .build();
     }
 
-    private RevokeLeaseResponse revoked(Outcome outcome, Standing standing) {
+    private RevokeLeaseResponse revoked(Outcome outcome, ReplicaPosition position) {
         if (!(outcome instanceof Outcome.Deleted deleted)) throw unexpected(outcome);
         return RevokeLeaseResponse.newBuilder()
-                .setHeader(headers.ofChange(standing, deleted.revision()))
+                .setHeader(headers.ofChange(position, deleted.revision()))
                 .setDeleted(deleted.count())
                 .build();
     }
@@ -223,7 +229,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private <T> void command(
             Command command,
             StreamObserver<T> responses,
-            BiFunction<Outcome, Standing, T> response) {
-        Answers.checked(responses, () -> writes.command(command, responses, response));
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Responses.checked(responses, () -> writes.command(command, responses, response));
     }
 }

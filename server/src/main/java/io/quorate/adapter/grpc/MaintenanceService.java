@@ -4,13 +4,13 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.Bytes;
-import io.quorate.core.directory.Home;
-import io.quorate.replica.Failure;
-import io.quorate.replica.snapshot.ByteRate;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.snapshot.ByteRateLimiter;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Serves snapshots to clients that save backups, with a rate limit. On the loop; another thread reads
- * the disk.
+ * Serves snapshots to clients that save backups, with a rate limit. On the loop; another thread
+ * reads the disk.
  */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
@@ -43,10 +43,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      * How many snapshots clients may hold here at once. Each keeps files that the store does not
      * need any more.
      */
-    private static final int KEPT_MAX = 2;
+    private static final int HELD_MAX = 2;
 
     /** A snapshot is released if no client has read it for this long. */
-    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     /** The limit on one read, which is less than the largest message that a client accepts. */
     private static final int READ_BYTES_MAX = 1 << 20;
@@ -65,31 +65,31 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      * A snapshot and the number of clients that hold it. Clients share a snapshot if nothing was
      * written in between.
      */
-    private record Kept(Manifest manifest, int holders, long usedNanos) {
+    private record HeldSnapshot(Manifest manifest, int holders, long usedNanos) {
 
-        Kept usedAt(long nowNanos) {
-            return new Kept(manifest, holders, nowNanos);
+        HeldSnapshot usedAt(long nowNanos) {
+            return new HeldSnapshot(manifest, holders, nowNanos);
         }
     }
 
-    private record Waiting(
+    private record PendingRead(
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {}
 
     private final EventLoop loop;
-    private final Heading heading;
-    private final Failures failures;
+    private final HeaderSource headerSource;
+    private final GrpcErrors failures;
     private final SnapshotSource source;
     private final LongSupplier clock;
-    private final ByteRate rate;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private final Map<Bytes, Kept> kept = new LinkedHashMap<>();
+    private final ByteRateLimiter rate;
+    private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
+    private final Map<Bytes, HeldSnapshot> held = new LinkedHashMap<>();
 
     /** The calls that wait for the disk, which starts no more work once the group has stopped. */
-    private final Set<StreamObserver<?>> atTheDisk = new LinkedHashSet<>();
+    private final Set<StreamObserver<?>> awaitingDisk = new LinkedHashSet<>();
 
-    private Optional<Future<?>> forgetting = Optional.empty();
-    private int taking;
-    private boolean isServingLater;
+    private Optional<Future<?>> expiryTimer = Optional.empty();
+    private int pendingTakes;
+    private boolean isServeScheduled;
     private boolean isStopped;
 
     /**
@@ -98,13 +98,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
      */
     MaintenanceService(
             EventLoop loop,
-            Heading heading,
-            Failures failures,
+            HeaderSource headerSource,
+            GrpcErrors failures,
             SnapshotSource source,
-            ByteRate rate,
+            ByteRateLimiter rate,
             LongSupplier clock) {
         this.loop = loop;
-        this.heading = heading;
+        this.headerSource = headerSource;
         this.failures = failures;
         this.source = source;
         this.clock = clock;
@@ -114,43 +114,43 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     /** Releases unused snapshots, now and regularly. */
     void start() {
-        long period = KEPT_NANOS / 4;
-        forgetting =
+        long period = IDLE_NANOS_MAX / 4;
+        expiryTimer =
                 Optional.of(
                         loop.scheduleAtFixedRate(
-                                this::forgetOld, period, period, TimeUnit.NANOSECONDS));
+                                this::releaseExpired, period, period, TimeUnit.NANOSECONDS));
     }
 
     /** Refuses the calls that wait, and all further ones that need the disk. */
     void stop() {
         isStopped = true;
-        forgetting.ifPresent(timer -> timer.cancel(false));
+        expiryTimer.ifPresent(timer -> timer.cancel(false));
         waiting.forEach(read -> refuse(read.responses()));
         waiting.clear();
-        atTheDisk.forEach(this::refuse);
-        atTheDisk.clear();
+        awaitingDisk.forEach(this::refuse);
+        awaitingDisk.clear();
     }
 
     private void refuse(StreamObserver<?> responses) {
-        Answers.fail(responses, failures.of(new Failure.ShuttingDown()));
+        Responses.fail(responses, failures.of(new Failure.ShuttingDown()));
     }
 
-    private void askDisk(StreamObserver<?> responses, Runnable asking) {
+    private void submitToDisk(StreamObserver<?> responses, Runnable task) {
         if (isStopped) {
             refuse(responses);
             return;
         }
-        atTheDisk.add(responses);
-        asking.run();
+        awaitingDisk.add(responses);
+        task.run();
     }
 
-    private void forgetOld() {
+    private void releaseExpired() {
         long now = clock.getAsLong();
-        kept.entrySet()
+        held.entrySet()
                 .removeIf(
                         one -> {
-                            Kept it = one.getValue();
-                            if (now - it.usedNanos() <= KEPT_NANOS) return false;
+                            HeldSnapshot it = one.getValue();
+                            if (now - it.usedNanos() <= IDLE_NANOS_MAX) return false;
                             for (int i = 0; i < it.holders(); i++) source.release(one.getKey());
                             return true;
                         });
@@ -159,30 +159,30 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     @Override
     public void takeSnapshot(
             TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> responses) {
-        forgetOld();
-        if (holders() + taking >= KEPT_MAX) {
-            Answers.fail(responses, failures.of(new Failure.Overloaded("snapshots")));
+        releaseExpired();
+        if (holders() + pendingTakes >= HELD_MAX) {
+            Responses.fail(responses, failures.of(new Failure.Overloaded("snapshots")));
             return;
         }
-        taking++;
-        askDisk(
+        pendingTakes++;
+        submitToDisk(
                 responses,
                 () -> source.take(taken -> loop.execute(() -> taken(request, taken, responses))));
     }
 
     private int holders() {
-        return kept.values().stream().mapToInt(Kept::holders).sum();
+        return held.values().stream().mapToInt(HeldSnapshot::holders).sum();
     }
 
     private void taken(
             TakeSnapshotRequest request,
             SnapshotSource.Result result,
             StreamObserver<TakeSnapshotResponse> responses) {
-        taking--;
-        if (!atTheDisk.remove(responses)) return;
+        pendingTakes--;
+        if (!awaitingDisk.remove(responses)) return;
         switch (result) {
             case SnapshotSource.Taken taken -> hold(request, taken, responses);
-            case SnapshotSource.NotTaken why -> Answers.fail(responses, refusal(why));
+            case SnapshotSource.NotTaken why -> Responses.fail(responses, refusal(why));
         }
     }
 
@@ -190,16 +190,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         return switch (why) {
             case NO_STATE -> failures.of(new Failure.NoState());
             case NO_SPACE ->
-                    Failures.status(
+                    GrpcErrors.status(
                             Code.RESOURCE_EXHAUSTED,
                             "this member's disk has no room for a snapshot; not done",
-                            Failures.notDone(ErrorReason.NO_SPACE));
+                            GrpcErrors.notDone(ErrorReason.NO_SPACE));
             case FAILED ->
-                    Failures.status(
+                    GrpcErrors.status(
                             Code.UNAVAILABLE,
                             "this member could not read its data for a snapshot, and its log"
                                     + " says why; not done",
-                            Failures.notDone(ErrorReason.STATE_UNSOUND));
+                            GrpcErrors.notDone(ErrorReason.STATE_UNSOUND));
         };
     }
 
@@ -211,16 +211,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         List<KeyspaceRoute> others = taken.homes().stream().map(MaintenanceService::route).toList();
         if (!others.isEmpty() && !request.getSavesAllGroups()) {
             source.release(manifest.id());
-            Answers.fail(responses, Failures.unsupported(NO_WHOLE_BACKUP));
+            Responses.fail(responses, GrpcErrors.unsupported(NO_WHOLE_BACKUP));
             return;
         }
-        Kept same = kept.get(manifest.id());
+        HeldSnapshot same = held.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
-        kept.put(manifest.id(), new Kept(manifest, holders, clock.getAsLong()));
-        heading.then(
+        held.put(manifest.id(), new HeldSnapshot(manifest, holders, clock.getAsLong()));
+        headerSource.then(
                 responses,
                 header ->
-                        Answers.send(
+                        Responses.send(
                                 responses,
                                 TakeSnapshotResponse.newBuilder()
                                         .setHeader(
@@ -230,7 +230,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                         .build()));
     }
 
-    private static KeyspaceRoute route(Home home) {
+    private static KeyspaceRoute route(KeyspaceLocation home) {
         return KeyspaceRoute.newBuilder()
                 .setKeyspace(home.keyspace().name())
                 .setGroup(home.group().value())
@@ -242,37 +242,37 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void readSnapshot(
             ReadSnapshotRequest request, StreamObserver<ReadSnapshotResponse> responses) {
         Bytes snapshot = Payloads.fromWire(request.getSnapshot());
-        Kept of = kept.get(snapshot);
-        Optional<String> objection = whyNotRead(request, Optional.ofNullable(of));
-        if (objection.isPresent()) {
-            Answers.fail(responses, Failures.invalid(objection.get()));
+        HeldSnapshot of = held.get(snapshot);
+        Optional<String> problem = whyNotRead(request, Optional.ofNullable(of));
+        if (problem.isPresent()) {
+            Responses.fail(responses, GrpcErrors.invalid(problem.get()));
             return;
         }
-        kept.put(snapshot, of.usedAt(clock.getAsLong()));
+        held.put(snapshot, of.usedAt(clock.getAsLong()));
         if (waiting.size() >= WAITING_MAX) {
-            Answers.fail(responses, failures.of(new Failure.Overloaded("snapshot reads")));
+            Responses.fail(responses, failures.of(new Failure.Overloaded("snapshot reads")));
             return;
         }
-        waiting.add(new Waiting(request, responses));
+        waiting.add(new PendingRead(request, responses));
         serve();
     }
 
     /** Does the waiting reads in their order, as far as the rate allows. */
     private void serve() {
         rate.refill(clock.getAsLong());
-        while (!waiting.isEmpty() && !rate.isSpent()) {
-            Waiting next = waiting.poll();
-            if (Answers.isCancelled(next.responses())) continue;
+        while (!waiting.isEmpty() && !rate.isExhausted()) {
+            PendingRead next = waiting.poll();
+            if (Responses.isCancelled(next.responses())) continue;
             rate.spend(next.request().getLength());
-            askDisk(next.responses(), () -> read(next.request(), next.responses()));
+            submitToDisk(next.responses(), () -> read(next.request(), next.responses()));
         }
-        if (waiting.isEmpty() || isServingLater) return;
-        isServingLater = true;
+        if (waiting.isEmpty() || isServeScheduled) return;
+        isServeScheduled = true;
         var _ = loop.schedule(this::serveLater, WAIT_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void serveLater() {
-        isServingLater = false;
+        isServeScheduled = false;
         serve();
     }
 
@@ -285,18 +285,19 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 content -> loop.execute(() -> read(content, responses)));
     }
 
-    private static Optional<String> whyNotRead(ReadSnapshotRequest request, Optional<Kept> kept) {
-        if (kept.isEmpty()) {
+    private static Optional<String> whyNotRead(
+            ReadSnapshotRequest request, Optional<HeldSnapshot> held) {
+        if (held.isEmpty()) {
             return Optional.of("this member does not have that snapshot, or has released it");
         }
         int file = request.getFile();
-        if (file < 0 || file >= kept.get().manifest().files().size()) {
+        if (file < 0 || file >= held.get().manifest().files().size()) {
             return Optional.of("the snapshot has no file " + Integer.toUnsignedString(file));
         }
         if (request.getLength() <= 0 || request.getLength() > READ_BYTES_MAX) {
             return Optional.of("the length of a read is 1 to " + READ_BYTES_MAX + " bytes");
         }
-        long left = kept.get().manifest().files().get(file).bytes() - request.getLength();
+        long left = held.get().manifest().files().get(file).bytes() - request.getLength();
         boolean isWithin = request.getOffset() >= 0 && request.getOffset() <= left;
         return isWithin
                 ? Optional.empty()
@@ -304,18 +305,18 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     private void read(Optional<Bytes> content, StreamObserver<ReadSnapshotResponse> responses) {
-        if (!atTheDisk.remove(responses)) return;
+        if (!awaitingDisk.remove(responses)) return;
         if (content.isEmpty()) {
-            Answers.fail(
+            Responses.fail(
                     responses,
-                    Failures.invalid(
+                    GrpcErrors.invalid(
                             "this member can no longer read the snapshot: take another one"));
             return;
         }
-        heading.then(
+        headerSource.then(
                 responses,
                 header ->
-                        Answers.send(
+                        Responses.send(
                                 responses,
                                 ReadSnapshotResponse.newBuilder()
                                         .setHeader(header)
@@ -328,19 +329,19 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             ReleaseSnapshotRequest request, StreamObserver<ReleaseSnapshotResponse> responses) {
         Bytes snapshot = Payloads.fromWire(request.getSnapshot());
         release(snapshot);
-        heading.then(
+        headerSource.then(
                 responses,
                 header ->
-                        Answers.send(
+                        Responses.send(
                                 responses,
                                 ReleaseSnapshotResponse.newBuilder().setHeader(header).build()));
     }
 
     private void release(Bytes snapshot) {
-        Kept of = kept.remove(snapshot);
+        HeldSnapshot of = held.remove(snapshot);
         if (of == null) return;
         source.release(snapshot);
         if (of.holders() == 1) return;
-        kept.put(snapshot, new Kept(of.manifest(), of.holders() - 1, of.usedNanos()));
+        held.put(snapshot, new HeldSnapshot(of.manifest(), of.holders() - 1, of.usedNanos()));
     }
 }

@@ -4,13 +4,13 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.quorate.adapter.grpc.call.Failures;
 import io.quorate.adapter.grpc.call.GroupCalls;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.dynamo.ReplicaCheck;
-import io.quorate.adapter.grpc.dynamo.RingKeyspaces;
-import io.quorate.adapter.grpc.dynamo.RingKv;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.dynamo.RingKeyspaceService;
+import io.quorate.adapter.grpc.dynamo.RingKvService;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.adapter.grpc.dynamo.SnapshotReplicaCheck;
 
 import java.util.List;
 
@@ -20,24 +20,28 @@ final class RingServices implements GroupCalls {
     private final MaintenanceService maintenance;
     private final List<BindableService> services;
 
-    RingServices(Serving node, ServedRing ring, SnapshotSource snapshots) {
+    RingServices(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
 
-        var headers = new Headers(node.links().self(), ring.id(), node.holdings()::directory);
-        var failures = new Failures(node.links().directory(), ring.id());
-        Heading heading = (_, answer) -> answer.accept(headers.ofEpoch(ring.epoch()).build());
+        var headers =
+                new ResponseHeaders(node.links().self(), ring.id(), node.localGroups()::directory);
+        var failures = new GrpcErrors(node.links().directory(), ring.id());
+        HeaderSource headerSource =
+                (_, callback) -> callback.accept(headers.ofEpoch(ring.epoch()).build());
         maintenance =
                 new MaintenanceService(
                         node.loop(),
-                        heading,
+                        headerSource,
                         failures,
                         snapshots,
                         node.backups().another(),
                         System::nanoTime);
         services =
                 List.of(
-                        new RingKv(ring, headers, failures, node.memory().answers()),
-                        new RingKeyspaces(ring, headers),
-                        () -> ServerInterceptors.intercept(maintenance, new ReplicaCheck(ring)));
+                        new RingKvService(ring, headers, failures, node.memory().responses()),
+                        new RingKeyspaceService(ring, headers),
+                        () ->
+                                ServerInterceptors.intercept(
+                                        maintenance, new SnapshotReplicaCheck(ring)));
         maintenance.start();
     }
 

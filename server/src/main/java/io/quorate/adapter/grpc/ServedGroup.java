@@ -2,11 +2,11 @@ package io.quorate.adapter.grpc;
 
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrivals;
+import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.watch.WatchHub;
 
 import java.util.Optional;
@@ -15,12 +15,12 @@ import java.util.Optional;
 public record ServedGroup(
         GroupId id,
         EngineKind engine,
-        Bearings bearings,
-        Arrivals arrivals,
+        EngineView engineView,
+        ReplicaMailbox arrivals,
         KeyValueMachine state,
         WatchHub watches,
         SnapshotSource snapshots,
-        StorageFigures storage) {
+        GroupStorageStats storage) {
 
     /** The keyspace with this name, if its keys are in this group. */
     Optional<Keyspace> keyspace(String name, Directory newest) {

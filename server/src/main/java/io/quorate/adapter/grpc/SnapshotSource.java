@@ -1,9 +1,9 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.directory.Home;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.replica.snapshot.Manifest;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.storage.StateDirectories;
 
 import java.io.IOException;
 import java.util.List;
@@ -19,7 +19,7 @@ public interface SnapshotSource {
     /**
      * @param homes the keyspace locations in its directory, which a backup must hold too
      */
-    record Taken(Manifest manifest, List<Home> homes) implements Result {}
+    record Taken(Manifest manifest, List<KeyspaceLocation> homes) implements Result {}
 
     /** Why there is no snapshot. */
     enum NotTaken implements Result {
@@ -31,9 +31,10 @@ public interface SnapshotSource {
     }
 
     /** Takes a snapshot of the live state, on the thread that owns the state directories. */
-    static Result takeFrom(StateShelf shelf) throws IOException {
-        Optional<Manifest> manifest = shelf.take();
-        if (manifest.isPresent()) return new Taken(manifest.get(), shelf.homesIn(manifest.get()));
+    static Result takeFrom(StateDirectories shelf) throws IOException {
+        Optional<Manifest> manifest = shelf.takeSnapshot();
+        if (manifest.isPresent())
+            return new Taken(manifest.get(), shelf.locationsIn(manifest.get()));
         boolean isEmpty = shelf.flush() && shelf.durableApplied().index() == 0;
         return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
     }

@@ -10,13 +10,13 @@ import java.util.concurrent.CompletionStage;
 public interface Console {
 
     /** The current state of the cluster. Called once a second for all open pages. */
-    CompletionStage<String> moment();
+    CompletionStage<String> clusterState();
 
     /** Queries keys and keyspaces. */
-    CompletionStage<String> look(Question question);
+    CompletionStage<String> query(Query request);
 
     /** Whether the page may change keys. */
-    boolean takesChanges();
+    boolean allowsChanges();
 
     /** Changes a key. The outcome is the result, so the stage never fails. */
     CompletionStage<Outcome> change(Change change);
@@ -29,18 +29,18 @@ public interface Console {
     }
 
     /** A query about keys or keyspaces. Keys may be any bytes. */
-    sealed interface Question {
+    sealed interface Query {
 
         Freshness freshness();
 
         /** Asks for all keyspaces. */
-        record Keyspaces(Freshness freshness) implements Question {}
+        record Keyspaces(Freshness freshness) implements Query {}
 
         /** Asks for the first keys of a keyspace with a prefix. */
-        record Keys(String keyspace, byte[] prefix, Freshness freshness) implements Question {}
+        record Keys(String keyspace, byte[] prefix, Freshness freshness) implements Query {}
 
         /** Asks for a key and its earlier versions. */
-        record History(String keyspace, byte[] key, Freshness freshness) implements Question {}
+        record History(String keyspace, byte[] key, Freshness freshness) implements Query {}
     }
 
     /** A change of a key. */

@@ -28,9 +28,9 @@ final class ConsoleChanges {
     private static final String CONTENT_TYPE = "application/octet-stream";
 
     private final Console console;
-    private final Hosts hosts;
+    private final OriginPolicy hosts;
 
-    ConsoleChanges(Console console, Hosts hosts) {
+    ConsoleChanges(Console console, OriginPolicy hosts) {
         this.console = console;
         this.hosts = hosts;
     }
@@ -39,16 +39,16 @@ final class ConsoleChanges {
         return PATHS.contains(path);
     }
 
-    CompletionStage<Reply> route(Router.Request request, String path) {
+    CompletionStage<HttpReply> route(HttpRouter.Request request, String path) {
         if (!request.method().equals(HttpMethod.POST)) {
             return CompletableFuture.completedStage(
-                    Reply.takesOnly("POST", "this route takes only POST"));
+                    HttpReply.methodNotAllowed("POST", "this route takes only POST"));
         }
-        if (!hosts.mayChange(request.asker())) {
+        if (!hosts.mayChange(request.caller())) {
             return refused(
                     HttpResponseStatus.FORBIDDEN, "only the console's own page changes keys");
         }
-        if (!console.takesChanges()) {
+        if (!console.allowsChanges()) {
             return refused(
                     HttpResponseStatus.FORBIDDEN,
                     "this node does not take changes here: it runs without --console-writes on");
@@ -65,7 +65,7 @@ final class ConsoleChanges {
         }
     }
 
-    private static Change change(Router.Request request, String path) {
+    private static Change change(HttpRouter.Request request, String path) {
         var query = new QueryStringDecoder(request.uri()).parameters();
         String keyspace = ConsoleRoutes.first(query, "keyspace");
         byte[] key = ConsoleRoutes.bytes(query, "key");
@@ -80,28 +80,28 @@ final class ConsoleChanges {
         return type.strip().toLowerCase(Locale.ROOT);
     }
 
-    static Reply reply(Outcome outcome) {
+    static HttpReply reply(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Done(long revision) ->
-                    Reply.json(
+                    HttpReply.json(
                             HttpResponseStatus.OK,
-                            said("done").field("revision", revision).end().toString());
+                            outcomeJson("done").field("revision", revision).end().toString());
             case Outcome.NotDone(String why) ->
-                    Reply.json(
+                    HttpReply.json(
                             HttpResponseStatus.CONFLICT,
-                            said("not done").field("why", why).end().toString());
+                            outcomeJson("not done").field("why", why).end().toString());
             case Outcome.Unknown(String why) ->
-                    Reply.json(
+                    HttpReply.json(
                             HttpResponseStatus.GATEWAY_TIMEOUT,
-                            said("unknown").field("why", why).end().toString());
+                            outcomeJson("unknown").field("why", why).end().toString());
         };
     }
 
-    private static JsonText said(String outcome) {
+    private static JsonText outcomeJson(String outcome) {
         return new JsonText().object().field("outcome", outcome);
     }
 
-    private static CompletionStage<Reply> refused(HttpResponseStatus status, String why) {
-        return CompletableFuture.completedStage(Reply.plain(status, why));
+    private static CompletionStage<HttpReply> refused(HttpResponseStatus status, String why) {
+        return CompletableFuture.completedStage(HttpReply.plain(status, why));
     }
 }

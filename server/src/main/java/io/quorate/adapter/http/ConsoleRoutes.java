@@ -3,7 +3,7 @@ package io.quorate.adapter.http;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.adapter.http.Console.Freshness;
-import io.quorate.adapter.http.Console.Question;
+import io.quorate.adapter.http.Console.Query;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +23,7 @@ final class ConsoleRoutes {
     private static final String STYLE = "text/css; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    private static final Map<String, Reply> FILES =
+    private static final Map<String, HttpReply> FILES =
             Map.of(
                     "/console",
                     file("console.html", "text/html; charset=utf-8"),
@@ -47,79 +47,81 @@ final class ConsoleRoutes {
                     file("text.js", SCRIPT));
 
     private final Console console;
-    private final Hosts hosts;
+    private final OriginPolicy hosts;
     private final ConsoleChanges changes;
 
-    ConsoleRoutes(Console console, Hosts hosts) {
+    ConsoleRoutes(Console console, OriginPolicy hosts) {
         this.console = console;
         this.hosts = hosts;
         this.changes = new ConsoleChanges(console, hosts);
     }
 
-    private static Reply file(String name, String contentType) {
+    private static HttpReply file(String name, String contentType) {
         try (var content = ConsoleRoutes.class.getResourceAsStream(name)) {
             if (content == null) throw new IllegalStateException(name + " is not in the jar");
             String text = new String(content.readAllBytes(), StandardCharsets.UTF_8);
-            return new Reply(HttpResponseStatus.OK, contentType, text);
+            return new HttpReply(HttpResponseStatus.OK, contentType, text);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
-    static boolean isOfConsole(String path) {
+    static boolean isConsolePath(String path) {
         return path.equals("/console") || path.startsWith("/console/");
     }
 
-    boolean isStream(Router.Request request, String path) {
-        return path.equals(STREAM) && hosts.mayRead(request.asker());
+    boolean isStream(HttpRouter.Request request, String path) {
+        return path.equals(STREAM) && hosts.mayRead(request.caller());
     }
 
-    CompletionStage<Reply> route(Router.Request request, String path) {
+    CompletionStage<HttpReply> route(HttpRouter.Request request, String path) {
         if (ConsoleChanges.isChange(path)) return changes.route(request, path);
-        if (!Router.isRead(request)) return now(Router.onlyReads());
+        if (!HttpRouter.isRead(request)) return completed(HttpRouter.onlyReads());
         boolean isFile = FILES.containsKey(path);
-        if (isFile ? !hosts.mayOpen(request.asker()) : !hosts.mayRead(request.asker())) {
-            return now(
-                    Reply.plain(
+        if (isFile ? !hosts.mayOpen(request.caller()) : !hosts.mayRead(request.caller())) {
+            return completed(
+                    HttpReply.plain(
                             HttpResponseStatus.FORBIDDEN,
                             "only the console's own page may ask this, opened under a name or an"
                                     + " address of this node"));
         }
-        if (isFile) return now(FILES.get(path));
+        if (isFile) return completed(FILES.get(path));
         try {
             var query = new QueryStringDecoder(request.uri()).parameters();
             return switch (path) {
-                case "/console/keyspaces" -> look(new Question.Keyspaces(freshness(query)));
+                case "/console/keyspaces" -> runQuery(new Query.Keyspaces(freshness(query)));
                 case "/console/keys" ->
-                        look(
-                                new Question.Keys(
+                        runQuery(
+                                new Query.Keys(
                                         first(query, "keyspace"),
                                         bytes(query, "prefix"),
                                         freshness(query)));
                 case "/console/history" ->
-                        look(
-                                new Question.History(
+                        runQuery(
+                                new Query.History(
                                         first(query, "keyspace"),
                                         bytes(query, "key"),
                                         freshness(query)));
-                case STREAM -> now(Router.unavailable("too many pages watch this node already"));
-                default -> now(Reply.plain(HttpResponseStatus.NOT_FOUND, "no such page"));
+                case STREAM ->
+                        completed(HttpRouter.unavailable("too many pages watch this node already"));
+                default -> completed(HttpReply.plain(HttpResponseStatus.NOT_FOUND, "no such page"));
             };
         } catch (IllegalArgumentException malformed) {
-            return now(Reply.plain(HttpResponseStatus.BAD_REQUEST, "the key is not in base64url"));
+            return completed(
+                    HttpReply.plain(HttpResponseStatus.BAD_REQUEST, "the key is not in base64url"));
         }
     }
 
-    private CompletionStage<Reply> look(Question question) {
-        return console.look(question)
+    private CompletionStage<HttpReply> runQuery(Query request) {
+        return console.query(request)
                 .handle(
                         (json, failure) ->
                                 failure == null
-                                        ? Reply.json(json)
-                                        : Router.unavailable(sentence(failure)));
+                                        ? HttpReply.json(json)
+                                        : HttpRouter.unavailable(messageOf(failure)));
     }
 
-    private static String sentence(Throwable failure) {
+    private static String messageOf(Throwable failure) {
         boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
         return String.valueOf((isWrapped ? failure.getCause() : failure).getMessage());
     }
@@ -138,7 +140,7 @@ final class ConsoleRoutes {
         return query.getOrDefault(name, List.of("")).getFirst();
     }
 
-    private static CompletionStage<Reply> now(Reply reply) {
+    private static CompletionStage<HttpReply> completed(HttpReply reply) {
         return CompletableFuture.completedStage(reply);
     }
 }

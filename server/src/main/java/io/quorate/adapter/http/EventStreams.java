@@ -33,13 +33,13 @@ final class EventStreams {
     private final Console console;
     private final Set<Channel> open = new LinkedHashSet<>();
     private Optional<ScheduledFuture<?>> timer = Optional.empty();
-    private boolean isAsking;
+    private boolean isPolling;
 
     EventStreams(Console console) {
         this.console = console;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return open.size() < STREAMS_MAX;
     }
 
@@ -53,12 +53,12 @@ final class EventStreams {
                     Optional.of(
                             channel.eventLoop()
                                     .scheduleAtFixedRate(
-                                            () -> ask(channel.eventLoop()),
+                                            () -> poll(channel.eventLoop()),
                                             PERIOD_MILLIS,
                                             PERIOD_MILLIS,
                                             TimeUnit.MILLISECONDS));
         }
-        ask(channel.eventLoop());
+        poll(channel.eventLoop());
     }
 
     private static DefaultHttpResponse head() {
@@ -78,13 +78,13 @@ final class EventStreams {
         timer = Optional.empty();
     }
 
-    private void ask(EventLoop loop) {
-        if (isAsking || open.isEmpty()) return;
-        isAsking = true;
-        console.moment()
+    private void poll(EventLoop loop) {
+        if (isPolling || open.isEmpty()) return;
+        isPolling = true;
+        console.clusterState()
                 .whenCompleteAsync(
                         (json, failure) -> {
-                            isAsking = false;
+                            isPolling = false;
                             if (failure == null) send(json);
                         },
                         loop);

@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.quorate.adapter.http.Router.Request;
+import io.quorate.adapter.http.HttpRouter.Request;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,15 +19,17 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection: a request, its response, the next request. It reads nothing while it waits for a response, so the memory of a connection is bounded. One timer runs at a time. It limits either the
- * client, which has to send a request and take the response, or the probe, which has to give one.
+ * One connection: a request, its response, the next request. It reads nothing while it waits for a
+ * response, so the memory of a connection is bounded. One timer runs at a time. It limits either
+ * the client, which has to send a request and take the response, or the probe, which has to give
+ * one.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    private final Router router;
+    private final HttpRouter router;
     private final EventStreams streams;
     private final HttpLimits limits;
 
@@ -38,11 +40,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean busy;
 
     /**
-     * The number of the current exchange. A late response uses it to detect that its own exchange is over.
+     * The number of the current exchange. A late response uses it to detect that its own exchange
+     * is over.
      */
     private long exchange;
 
-    HttpConnection(Router router, EventStreams streams, HttpLimits limits) {
+    HttpConnection(HttpRouter router, EventStreams streams, HttpLimits limits) {
         this.router = router;
         this.streams = streams;
         this.limits = limits;
@@ -81,24 +84,25 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void begin(ChannelHandlerContext context, Request request) {
-        if (router.isStream(request) && streams.hasRoom()) {
+        if (router.isStream(request) && streams.hasCapacity()) {
             stream(context);
             return;
         }
         busy = true;
         context.channel().config().setAutoRead(false);
         long number = ++exchange;
-        Reply late = Router.late(request);
+        HttpReply timeoutReply = HttpRouter.timeoutReply(request);
         startTimer(
                 context,
-                Router.wait(request, limits),
-                () -> answer(context, number, request, late));
+                HttpRouter.wait(request, limits),
+                () -> respond(context, number, request, timeoutReply));
         router.route(request)
                 .thenAcceptAsync(
-                        reply -> answer(context, number, request, reply), context.executor());
+                        reply -> respond(context, number, request, reply), context.executor());
     }
 
-    private void answer(ChannelHandlerContext context, long number, Request request, Reply reply) {
+    private void respond(
+            ChannelHandlerContext context, long number, Request request, HttpReply reply) {
         if (number != exchange) return;
         exchange++;
         startTimer(context, limits.clientWait(), context::close);
@@ -148,7 +152,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         LOG.warn("http request failed remote={}", context.channel().remoteAddress(), cause);
         var reply =
-                Reply.plain(
+                HttpReply.plain(
                         HttpResponseStatus.INTERNAL_SERVER_ERROR,
                         "the node failed to answer; its log says why");
         context.writeAndFlush(reply.encoded()).addListener(ChannelFutureListener.CLOSE);

@@ -7,8 +7,8 @@ import java.time.Duration;
  *
  * @param connectionsMax the most open connections; further ones are closed at once
  * @param probeWait how long to wait for a probe's result
- * @param clientWait how long a client may take to send a request or to take a response, or stay idle
- *     in between
+ * @param clientWait how long a client may take to send a request or to take a response, or stay
+ *     idle in between
  */
 public record HttpLimits(int connectionsMax, Duration probeWait, Duration clientWait) {
 

@@ -49,23 +49,23 @@ public final class HttpServer implements AutoCloseable {
      * @param names the names of this node, in lower case; any address is accepted too
      */
     public record Pages(
-            Probe live,
-            Probe ready,
-            Probe readyForAny,
-            Page metrics,
+            HealthProbe live,
+            HealthProbe ready,
+            HealthProbe readyForAny,
+            TextPage metrics,
             Console console,
             List<String> names) {}
 
     /**
      * Opens the server.
      *
-     * @throws CannotListen if the address is not available; nothing is then open
+     * @throws HttpBindException if the address is not available; nothing is then open
      */
     public static HttpServer open(InetSocketAddress address, Pages pages, HttpLimits limits)
-            throws CannotListen {
+            throws HttpBindException {
         var threads = new DefaultThreadFactory("http", true);
         var loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
-        var router = new Router(pages);
+        var router = new HttpRouter(pages);
         var streams = new EventStreams(pages.console());
         var connections = new ConnectionLimit(limits.connectionsMax());
         ChannelFuture bound =
@@ -79,20 +79,20 @@ public final class HttpServer implements AutoCloseable {
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
-                                        furnish(channel, connections, router, streams, limits);
+                                        initPipeline(channel, connections, router, streams, limits);
                                     }
                                 })
                         .bind(address)
                         .awaitUninterruptibly();
         if (bound.isSuccess()) return new HttpServer(loop, bound.channel(), connections);
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        throw new CannotListen(address, bound.cause());
+        throw new HttpBindException(address, bound.cause());
     }
 
-    private static void furnish(
+    private static void initPipeline(
             SocketChannel channel,
             ConnectionLimit connections,
-            Router router,
+            HttpRouter router,
             EventStreams streams,
             HttpLimits limits) {
         var decoding =

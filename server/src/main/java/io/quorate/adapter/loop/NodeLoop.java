@@ -2,9 +2,9 @@ package io.quorate.adapter.loop;
 
 import io.netty.channel.EventLoop;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.Arrival;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
-import io.quorate.replica.node.Residents;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -17,22 +17,22 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The event loop that drives all replicas of a node. Any thread may post. On the loop itself that only
- * adds to a queue. The mailboxes hold client requests up to a limit, and the node's own messages,
- * which the engines' windows limit.
+ * The event loop that drives all replicas of a node. Any thread may post. On the loop itself that
+ * only adds to a queue. The mailboxes hold client requests up to a limit, and the node's own
+ * messages, which the engines' windows limit.
  */
 public final class NodeLoop implements Mailboxes {
 
     /** How often a stop checks whether all requests are complete. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
      * The longest time between two passes. The loop's timers stand still in a suspended machine.
      */
-    private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final EventLoop loop;
-    private final Residents residents;
+    private final GroupScheduler scheduler;
     private final Consumer<Throwable> fatal;
     private final LongSupplier clock;
     private final PauseDetector pauses;
@@ -42,7 +42,7 @@ public final class NodeLoop implements Mailboxes {
     private long alarmNanos = Long.MAX_VALUE;
 
     /** From the beginning, because the first pass is that of {@link #start}. */
-    private boolean isPassComing = true;
+    private boolean isPassScheduled = true;
 
     private boolean isDead;
     private volatile int mailboxDepth;
@@ -57,7 +57,7 @@ public final class NodeLoop implements Mailboxes {
      */
     public NodeLoop(
             EventLoop loop, int requestsMax, LongConsumer turnTook, Consumer<Throwable> fatal) {
-        this(loop, requestsMax, turnTook, fatal, TimeSinceBoot.ofThisMachine());
+        this(loop, requestsMax, turnTook, fatal, BootTimeClock.ofThisMachine());
     }
 
     /**
@@ -70,7 +70,7 @@ public final class NodeLoop implements Mailboxes {
             Consumer<Throwable> fatal,
             LongSupplier clock) {
         this.loop = loop;
-        this.residents = new Residents(requestsMax, clock, turnTook);
+        this.scheduler = new GroupScheduler(requestsMax, clock, turnTook);
         this.fatal = fatal;
         this.clock = clock;
         this.pauses = new PauseDetector(clock, this::afterATick);
@@ -90,8 +90,8 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /** The scheduler of the replicas. Only the loop may use it. */
-    public Residents residents() {
-        return residents;
+    public GroupScheduler scheduler() {
+        return scheduler;
     }
 
     /**
@@ -108,37 +108,38 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /**
-     * Takes no more requests, waits until the accepted ones are complete, and stops the replicas.
-     * A write that takes longer than the timeout ends with an unknown outcome. Not on the loop.
+     * Takes no more requests, waits until the accepted ones are complete, and stops the replicas. A
+     * write that takes longer than the timeout ends with an unknown outcome. Not on the loop.
      */
-    public void stop(Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
-        run(residents::drain);
-        while (owesAnswers() && System.nanoTime() - end < 0) LockSupport.parkNanos(LOOK_NANOS);
-        postAll(new Arrival.Stop());
+    public void stop(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        run(scheduler::drain);
+        while (hasPendingRequests() && System.nanoTime() - end < 0)
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
+        postAll(new ReplicaInput.Stop());
     }
 
-    private boolean owesAnswers() {
-        return loop.submit(residents::requests).syncUninterruptibly().getNow() > 0;
+    private boolean hasPendingRequests() {
+        return loop.submit(scheduler::requests).syncUninterruptibly().getNow() > 0;
     }
 
     @Override
-    public void post(GroupId group, Arrival arrival) {
+    public void post(GroupId group, ReplicaInput input) {
         if (loop.inEventLoop()) {
-            residents.post(group, arrival);
-            passSoon();
+            scheduler.post(group, input);
+            schedulePass();
         } else {
-            run(() -> residents.post(group, arrival));
+            run(() -> scheduler.post(group, input));
         }
     }
 
     @Override
-    public void postAll(Arrival arrival) {
+    public void postAll(ReplicaInput input) {
         if (loop.inEventLoop()) {
-            residents.postAll(arrival);
-            passSoon();
+            scheduler.postAll(input);
+            schedulePass();
         } else {
-            run(() -> residents.postAll(arrival));
+            run(() -> scheduler.postAll(input));
         }
     }
 
@@ -148,7 +149,7 @@ public final class NodeLoop implements Mailboxes {
             loop.execute(
                     () -> {
                         guard(task);
-                        passSoon();
+                        schedulePass();
                     });
         } catch (RejectedExecutionException ended) {
             if (!loop.isShuttingDown()) throw ended;
@@ -160,26 +161,28 @@ public final class NodeLoop implements Mailboxes {
         return mailboxDepth;
     }
 
-    /** The number of requests refused under overload, because of the limit on requests in flight. */
+    /**
+     * The number of requests refused under overload, because of the limit on requests in flight.
+     */
     public long refused() {
         return refused;
     }
 
-    private void passSoon() {
-        if (isPassComing || loop.isShuttingDown()) return;
-        isPassComing = true;
+    private void schedulePass() {
+        if (isPassScheduled || loop.isShuttingDown()) return;
+        isPassScheduled = true;
         loop.execute(() -> guard(this::pass));
     }
 
     private void pass() {
-        isPassComing = true;
-        mailboxDepth = residents.pass();
-        refused = residents.refused();
+        isPassScheduled = true;
+        mailboxDepth = scheduler.pass();
+        refused = scheduler.refused();
         long now = clock.getAsLong();
         pauses.running(now);
         afterPass.accept(now);
-        isPassComing = false;
-        wakeAt(Math.clamp(residents.wakeNanos(), now, now + REST_NANOS_MAX), now);
+        isPassScheduled = false;
+        wakeAt(Math.clamp(scheduler.wakeNanos(), now, now + IDLE_NANOS_MAX), now);
     }
 
     /** Even a pass that is due at once takes a timer, so that the loop serves its sockets first. */
@@ -193,7 +196,7 @@ public final class NodeLoop implements Mailboxes {
     private void wake() {
         alarm = Optional.empty();
         alarmNanos = Long.MAX_VALUE;
-        passSoon();
+        schedulePass();
     }
 
     /** Runs a task at once. Everything that it throws ends the process. On the loop. */

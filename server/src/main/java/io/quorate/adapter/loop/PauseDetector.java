@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Detects pauses of the loop, such as those of garbage collection or a suspended process. What it reads from its sockets afterwards may have waited
- * there all that time, and nothing in a call says so: its timeout begins when it is read. On the
- * loop.
+ * Detects pauses of the loop, such as those of garbage collection or a suspended process. What it
+ * reads from its sockets afterwards may have waited there all that time, and nothing in a call says
+ * so: its timeout begins when it is read. On the loop.
  */
 final class PauseDetector {
 

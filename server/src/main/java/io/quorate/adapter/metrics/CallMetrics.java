@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CallMetrics {
 
-    private record Ended(String service, String method, String code) {}
+    private record CallLabels(String service, String method, String code) {}
 
     private final Meters meters;
-    private final Map<Ended, Counter> handled = new ConcurrentHashMap<>();
+    private final Map<CallLabels, Counter> handled = new ConcurrentHashMap<>();
     private final Map<String, Timer> durations = new ConcurrentHashMap<>();
-    private final Map<String, Counter> objections = new ConcurrentHashMap<>();
+    private final Map<String, Counter> rejections = new ConcurrentHashMap<>();
     private final Pipelined reads;
     private final Pipelined writes;
 
@@ -32,14 +32,14 @@ public final class CallMetrics {
 
     private record Pipelined(Counter operations, Timer duration) {
 
-        Load.Kind kind() {
-            return new Load.Kind(
+        LoadStats.Kind kind() {
+            return new LoadStats.Kind(
                     (long) operations.count(),
                     duration.count(),
                     duration.totalTime(TimeUnit.SECONDS));
         }
 
-        void answered(int count, long nanos) {
+        void record(int count, long nanos) {
             operations.increment(count);
             duration.record(nanos, TimeUnit.NANOSECONDS);
         }
@@ -58,23 +58,23 @@ public final class CallMetrics {
     }
 
     /** The number of reads and writes since the start, and how long they took. */
-    Load.Kind reads() {
+    LoadStats.Kind reads() {
         return reads.kind().plus(single("quorate.v1.Kv/Get"));
     }
 
-    Load.Kind writes() {
+    LoadStats.Kind writes() {
         return writes.kind().plus(single("quorate.v1.Kv/Put")).plus(single("quorate.v1.Kv/Delete"));
     }
 
-    private Load.Kind single(String method) {
+    private LoadStats.Kind single(String method) {
         Timer timer = durations.get(method);
-        if (timer == null) return Load.Kind.NONE;
-        return new Load.Kind(timer.count(), timer.count(), timer.totalTime(TimeUnit.SECONDS));
+        if (timer == null) return LoadStats.Kind.NONE;
+        return new LoadStats.Kind(timer.count(), timer.count(), timer.totalTime(TimeUnit.SECONDS));
     }
 
     /** A call has ended. */
     public void handled(String service, String method, String code) {
-        handled.computeIfAbsent(new Ended(service, method, code), this::counter).increment();
+        handled.computeIfAbsent(new CallLabels(service, method, code), this::counter).increment();
     }
 
     /** A call with one request and one response has ended. */
@@ -86,18 +86,18 @@ public final class CallMetrics {
     }
 
     /** The state machine refused a command. */
-    public void objected(String reason) {
-        objections.computeIfAbsent(reason, this::objections).increment();
+    public void commandRejected(String reason) {
+        rejections.computeIfAbsent(reason, this::rejections).increment();
     }
 
-    private Counter objections(String reason) {
+    private Counter rejections(String reason) {
         return meters.counter(
                 "quorate.server.commands.refused",
                 "Commands that the state had an objection to",
                 Tags.of("reason", reason));
     }
 
-    private Counter counter(Ended ended) {
+    private Counter counter(CallLabels ended) {
         return meters.counter(
                 "grpc.server.handled",
                 "Calls that ended, by how",
@@ -117,11 +117,11 @@ public final class CallMetrics {
 
     /** Reads of a pipeline were answered together. The time is that of the first one. */
     public void pipelinedReads(int count, long nanos) {
-        reads.answered(count, nanos);
+        reads.record(count, nanos);
     }
 
     /** Writes of a pipeline were answered together. The time is that of the first one. */
     public void pipelinedWrites(int count, long nanos) {
-        writes.answered(count, nanos);
+        writes.record(count, nanos);
     }
 }

@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The metrics of the journal (the write-ahead log) and its disk, such as fsync latency. Safe to share between threads. */
+/**
+ * The metrics of the journal (the write-ahead log) and its disk, such as fsync latency. Safe to
+ * share between threads.
+ */
 public final class DiskMetrics {
 
     private final Timer walFsync;
@@ -18,7 +21,7 @@ public final class DiskMetrics {
     private final AtomicLong walBytesWritten = new AtomicLong();
     private volatile boolean isFull;
 
-    DiskMetrics(Meters meters, Supplier<NodeReading> reading) {
+    DiskMetrics(Meters meters, Supplier<NodeSample> sample) {
         walFsync =
                 meters.histogram(
                         "quorate.disk.wal.fsync.duration",
@@ -43,24 +46,24 @@ public final class DiskMetrics {
         meters.gauge(
                 "quorate.disk.wal.size.bytes",
                 "The journal's files",
-                () -> reading.get().disk().journal());
+                () -> sample.get().disk().journal());
         meters.gauge(
                 "quorate.disk.wal.first.index",
                 "The first entry that the journal holds",
-                () -> reading.get().disk().journalFirstIndex());
+                () -> sample.get().disk().journalFirstIndex());
         meters.gauge(
                 "quorate.disk.free.bytes",
                 "What the data directory's file system has left for this node",
-                () -> reading.get().disk().free());
+                () -> sample.get().disk().free());
         meters.gauge(
                 "quorate.disk.size.bytes",
                 "The data directory's file system",
-                () -> reading.get().disk().size());
+                () -> sample.get().disk().size());
     }
 
     /** A batch of the journal became durable. */
-    public void walWrote(long bytes, long writeNanos, long forceNanos) {
-        walFsync.record(forceNanos, TimeUnit.NANOSECONDS);
+    public void walWrote(long bytes, long writeNanos, long fsyncNanos) {
+        walFsync.record(fsyncNanos, TimeUnit.NANOSECONDS);
         walWrite.record(writeNanos, TimeUnit.NANOSECONDS);
         walBytes.increment(bytes);
         walBytesWritten.addAndGet(bytes);
@@ -71,8 +74,8 @@ public final class DiskMetrics {
         return walBytesWritten.get();
     }
 
-    Load.Kind syncs() {
-        return new Load.Kind(
+    LoadStats.Kind syncs() {
+        return new LoadStats.Kind(
                 walFsync.count(), walFsync.count(), walFsync.totalTime(TimeUnit.SECONDS));
     }
 
@@ -82,7 +85,7 @@ public final class DiskMetrics {
     }
 
     /** The disk has free space again. */
-    public void roomReturned() {
+    public void spaceFreed() {
         isFull = false;
     }
 

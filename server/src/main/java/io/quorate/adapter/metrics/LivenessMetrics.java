@@ -3,8 +3,8 @@ package io.quorate.adapter.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Tags;
 import io.quorate.core.NodeId;
+import io.quorate.core.swim.MemberLiveness;
 import io.quorate.core.swim.SwimStatus;
-import io.quorate.core.swim.Verdict;
 
 import java.util.function.Supplier;
 
@@ -15,7 +15,7 @@ public final class LivenessMetrics {
     private final Counter deaths;
     private final Counter dropped;
 
-    LivenessMetrics(Meters meters, Tables tables, Supplier<SwimStatus> status) {
+    LivenessMetrics(Meters meters, GaugeTables tables, Supplier<SwimStatus> status) {
         suspicions =
                 meters.counter("quorate.liveness.suspicions", "How often a peer became a suspect");
         deaths = meters.counter("quorate.liveness.deaths", "How often a peer was found dead");
@@ -30,19 +30,19 @@ public final class LivenessMetrics {
         meters.gauge(
                 "quorate.liveness.slowness",
                 "How much this node doubts itself, from 0 to 8",
-                () -> status.get().slowness());
+                () -> status.get().localHealthScore());
         tables.<NodeId>of(
                         "quorate.peer.",
-                        () -> status.get().verdicts().keySet(),
+                        () -> status.get().liveness().keySet(),
                         peer -> Tags.of("peer", peer.name()))
                 .flag(
                         "alive",
                         "1 while the peer answers probes",
-                        peer -> status.get().on(peer) == Verdict.ALIVE)
+                        peer -> status.get().on(peer) == MemberLiveness.ALIVE)
                 .flag(
                         "dead",
                         "1 while the peer counts as dead",
-                        peer -> status.get().on(peer) == Verdict.DEAD)
+                        peer -> status.get().on(peer) == MemberLiveness.DEAD)
                 .flag(
                         "answers.udp",
                         "1 while the peer answers this node's datagrams",
@@ -50,7 +50,7 @@ public final class LivenessMetrics {
     }
 
     /** The verdict on a peer has changed. */
-    public void judged(Verdict verdict) {
+    public void verdictChanged(MemberLiveness verdict) {
         switch (verdict) {
             case SUSPECT -> suspicions.increment();
             case DEAD -> deaths.increment();

@@ -11,7 +11,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.api.ReplicaStatus;
 
 import java.util.Collection;
 import java.util.Optional;
@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The Prometheus metrics of a node. Most come from a {@link NodeReading} that is made once for each scrape,
- * and cost the node nothing. The others are recorded once for each sync, batch, call or event, and
- * never for each operation. Safe to share between threads.
+ * The Prometheus metrics of a node. Most come from a {@link NodeSample} that is made once for each
+ * scrape, and cost the node nothing. The others are recorded once for each sync, batch, call or
+ * event, and never for each operation. Safe to share between threads.
  */
 public final class NodeMetrics implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class NodeMetrics implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Meters meters = new Meters(registry);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final LogPace pace = new LogPace();
+    private final LogGrowthTracker logGrowth = new LogGrowthTracker();
     private final Timer turn;
     private final Counter leaderChanges;
     private final Counter campaigns;
@@ -40,19 +40,19 @@ public final class NodeMetrics implements AutoCloseable {
     private final Counter readsFailed;
     private final Counter sessionWaitsFailed;
     private final Counter storeStalls;
-    private final DiskMetrics disk = new DiskMetrics(meters, this::reading);
-    private final Tables tables = new Tables(meters);
+    private final DiskMetrics disk = new DiskMetrics(meters, this::sample);
+    private final GaugeTables tables = new GaugeTables(meters);
     private final LivenessMetrics liveness =
-            new LivenessMetrics(meters, tables, () -> census().liveness());
-    private final GroupMetrics groups = new GroupMetrics(meters, tables, this::census);
+            new LivenessMetrics(meters, tables, () -> stats().liveness());
+    private final GroupMetrics groups = new GroupMetrics(meters, tables, this::stats);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
     private final SnapshotMetrics snapshots = new SnapshotMetrics(meters);
     private final RepairMetrics repairs = new RepairMetrics(meters);
-    private final DigestMetrics digests = new DigestMetrics(meters, repairs, this::census);
+    private final DigestMetrics digests = new DigestMetrics(meters, repairs, this::stats);
     private volatile Supplier<ReplicaStatus> status = NodeMetrics::nothingYet;
-    private volatile Supplier<NodeReading> source = NodeMetrics::nothingYet;
-    private volatile Optional<NodeReading> scraped = Optional.empty();
+    private volatile Supplier<NodeSample> source = NodeMetrics::nothingYet;
+    private volatile Optional<NodeSample> scraped = Optional.empty();
 
     /**
      * Creates the metrics of a node. They can be recorded at once, and scraped after {@link
@@ -79,7 +79,7 @@ public final class NodeMetrics implements AutoCloseable {
                 "Always 1; who this is stands in the labels",
                 Tags.of("node", node.name(), "version", version),
                 () -> 1);
-        peers = new PeerMetrics(node, meters, pace, this::status);
+        peers = new PeerMetrics(node, meters, logGrowth, this::status);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         collections.bindTo(registry);
@@ -141,13 +141,13 @@ public final class NodeMetrics implements AutoCloseable {
      * @param now the node's sample; called once for each scrape, by the thread that scrapes
      */
     public void watch(
-            Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeReading> now) {
+            Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeSample> now) {
         this.status = status;
         source = now;
-        ServerMetrics.bindTo(meters, this::reading);
-        SlotMetrics.bindTo(meters, this::census);
-        StoreMetrics.bindTo(meters, tables, () -> reading().store());
-        RingMetrics.bindTo(meters, tables, this::census);
+        ServerMetrics.bindTo(meters, this::sample);
+        SlotMetrics.bindTo(meters, this::stats);
+        StoreMetrics.bindTo(meters, tables, () -> sample().store());
+        RingMetrics.bindTo(meters, tables, this::stats);
         peers.members(members);
     }
 
@@ -156,24 +156,24 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** The sample for the current scrape, or a new one. */
-    private NodeReading reading() {
+    private NodeSample sample() {
         return scraped.orElseGet(source);
     }
 
-    private Census census() {
-        return reading().census();
+    private NodeStats stats() {
+        return sample().stats();
     }
 
     private ReplicaStatus status() {
-        return scraped.map(NodeReading::replica).orElseGet(status);
+        return scraped.map(NodeSample::replica).orElseGet(status);
     }
 
     /** The replica has finished a turn. */
     public void turnTook(long nanos) {
         turn.record(nanos, TimeUnit.NANOSECONDS);
         long now = System.nanoTime();
-        if (pace.isDue(now))
-            pace.note(now, status.get().engine().lastIndex(), disk.walBytesWritten());
+        if (logGrowth.isDue(now))
+            logGrowth.record(now, status.get().engine().lastIndex(), disk.walBytesWritten());
     }
 
     /** This node knows another leader of a group. */
@@ -214,8 +214,8 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** The work that the node has done since its start. */
-    public Load load() {
-        return new Load(calls.reads(), calls.writes(), disk.syncs());
+    public LoadStats load() {
+        return new LoadStats(calls.reads(), calls.writes(), disk.syncs());
     }
 
     /** The metrics of the other members. */

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.core.NodeId;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.snapshot.SnapshotProgress;
 
 import java.util.Collection;
@@ -40,7 +40,7 @@ public final class PeerMetrics {
 
     private final NodeId self;
     private final Meters meters;
-    private final LogPace pace;
+    private final LogGrowthTracker logGrowth;
     private final Supplier<ReplicaStatus> status;
     private final Map<NodeId, OfPeer> peers = new ConcurrentHashMap<>();
 
@@ -51,13 +51,17 @@ public final class PeerMetrics {
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param pace the growth of this node's log
+     * @param logGrowth the growth of this node's log
      * @param status the replica's status
      */
-    PeerMetrics(NodeId self, Meters meters, LogPace pace, Supplier<ReplicaStatus> status) {
+    PeerMetrics(
+            NodeId self,
+            Meters meters,
+            LogGrowthTracker logGrowth,
+            Supplier<ReplicaStatus> status) {
         this.self = self;
         this.meters = meters;
-        this.pace = pace;
+        this.logGrowth = logGrowth;
         this.status = status;
     }
 
@@ -118,7 +122,7 @@ public final class PeerMetrics {
                                 "quorate.snapshot.send.progress.ratio",
                                 "How much of a snapshot the peer was sent; NaN if it gets none",
                                 tags,
-                                () -> sending(peer))));
+                                () -> snapshotSendProgress(peer))));
     }
 
     /** How far a peer is behind. Only the leader knows; on other nodes all values are NaN. */
@@ -128,8 +132,8 @@ public final class PeerMetrics {
         if (matched == null) return Lag.UNKNOWN;
         return new Lag(
                 engine.lastIndex() - matched,
-                pace.bytesSince(matched),
-                pace.secondsSince(matched, System.nanoTime()));
+                logGrowth.bytesSince(matched),
+                logGrowth.secondsSince(matched, System.nanoTime()));
     }
 
     /** How far a peer is behind. */
@@ -137,9 +141,9 @@ public final class PeerMetrics {
         static final Lag UNKNOWN = new Lag(Double.NaN, Double.NaN, Double.NaN);
     }
 
-    private double sending(NodeId peer) {
-        for (SnapshotProgress progress : status.get().underway().sending()) {
-            if (!progress.with().equals(peer)) continue;
+    private double snapshotSendProgress(NodeId peer) {
+        for (SnapshotProgress progress : status.get().inFlight().sending()) {
+            if (!progress.peer().equals(peer)) continue;
             return progress.bytes() == 0 ? 0 : (double) progress.bytesDone() / progress.bytes();
         }
         return Double.NaN;

@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The operating system's statistics of this process, with the names that all Prometheus clients use. */
+/**
+ * The operating system's statistics of this process, with the names that all Prometheus clients
+ * use.
+ */
 final class ProcessMetrics {
 
     private static final Path STATUS = Path.of("/proc/self/status");

@@ -6,25 +6,25 @@ import io.micrometer.core.instrument.Counter;
 public final class RepairMetrics {
 
     private final Counter holes;
-    private final Counter mended;
-    private final Counter condemned;
+    private final Counter repaired;
+    private final Counter quarantined;
     private final Counter replaced;
-    private final Counter damagedFiles;
+    private final Counter corruptFiles;
 
     RepairMetrics(Meters meters) {
         holes =
                 meters.counter(
                         "quorate.repair.journal.holes", "Starts with a journal that lost records");
-        mended =
+        repaired =
                 meters.counter(
                         "quorate.repair.journals.mended", "Journals that the others made whole");
-        condemned =
+        quarantined =
                 meters.counter(
                         "quorate.repair.states.condemned", "How often this node's state was unfit");
         replaced =
                 meters.counter(
                         "quorate.repair.states.replaced", "Unfit states that others' replaced");
-        damagedFiles =
+        corruptFiles =
                 meters.counter(
                         "quorate.repair.snapshot.files.damaged",
                         "Files of snapshots that came damaged and were asked for again");
@@ -36,13 +36,13 @@ public final class RepairMetrics {
     }
 
     /** The other members have completed the log again. */
-    public void mended() {
-        mended.increment();
+    public void repaired() {
+        repaired.increment();
     }
 
     /** The state is corrupt, and was quarantined. */
-    void condemned() {
-        condemned.increment();
+    void quarantined() {
+        quarantined.increment();
     }
 
     /** The state was replaced with a healthy one. */
@@ -51,7 +51,7 @@ public final class RepairMetrics {
     }
 
     /** A file arrived corrupt. */
-    public void fileDamaged() {
-        damagedFiles.increment();
+    public void fileCorrupt() {
+        corruptFiles.increment();
     }
 }

@@ -1,10 +1,10 @@
 package io.quorate.adapter.metrics;
 
 import io.micrometer.core.instrument.Tags;
-import io.quorate.core.dynamo.Condition;
-import io.quorate.core.dynamo.RingStatus;
-import io.quorate.core.dynamo.RingStatus.Count;
-import io.quorate.core.swim.Verdict;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingStatus.Count;
+import io.quorate.core.swim.MemberLiveness;
 
 import java.util.List;
 import java.util.Locale;
@@ -16,23 +16,23 @@ final class RingMetrics {
 
     private static final String PREFIX = "quorate.quorum.";
 
-    private record Holder(RingReading ring, RingStatus.Peer peer) {}
+    private record Holder(RingSample ring, RingStatus.Peer peer) {}
 
     private RingMetrics() {}
 
-    static void bindTo(Meters meters, Tables tables, Supplier<Census> census) {
-        Supplier<List<RingReading>> rings = () -> census.get().rings();
+    static void bindTo(Meters meters, GaugeTables tables, Supplier<NodeStats> stats) {
+        Supplier<List<RingSample>> rings = () -> stats.get().rings();
         tables.of(PREFIX, rings::get, RingMetrics::labels)
                 .flag(
                         "serving",
                         "1 if this node is a replica that counts toward R and W",
-                        ring -> ring.status().condition() == Condition.SERVING)
+                        ring -> ring.status().condition() == ReplicaCondition.SERVING)
                 .gauge("replicas", "Its replicas", ring -> ring.status().ring().replicas().size())
                 .gauge(
                         "replicas.up",
                         "Those that are not dead, and count toward R and W",
-                        ring -> ring.replicasUp(census.get().liveness().all(Verdict.DEAD)))
-                .gauge("replicas.needed", "The larger of R and W", RingReading::replicasNeeded)
+                        ring -> ring.replicasUp(stats.get().liveness().all(MemberLiveness.DEAD)))
+                .gauge("replicas.needed", "The larger of R and W", RingSample::replicasNeeded)
                 .gauge("keys", "Keys on this node", ring -> ring.status().keys())
                 .gauge(
                         "keys.with.siblings",
@@ -57,15 +57,16 @@ final class RingMetrics {
                     PREFIX + count.name().toLowerCase(Locale.ROOT).replace('_', '.'),
                     help(count),
                     meters,
-                    new Total<>(rings, RingReading::id, ring -> ring.status().counts().get(count)));
+                    new MonotonicSum<>(
+                            rings, RingSample::id, ring -> ring.status().counts().get(count)));
         }
     }
 
-    private static Tags labels(RingReading ring) {
+    private static Tags labels(RingSample ring) {
         return Tags.of("keyspace", ring.keyspace());
     }
 
-    private static Stream<Holder> holders(RingReading ring) {
+    private static Stream<Holder> holders(RingSample ring) {
         return ring.status().peers().stream().map(peer -> new Holder(ring, peer));
     }
 

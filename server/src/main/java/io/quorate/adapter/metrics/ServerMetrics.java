@@ -2,8 +2,8 @@ package io.quorate.adapter.metrics;
 
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
-import io.quorate.replica.ReplicaStatus;
-import io.quorate.replica.Underway;
+import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.api.ReplicaStatus;
 
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,21 +17,21 @@ import java.util.function.ToLongFunction;
 final class ServerMetrics {
 
     private final Meters meters;
-    private final Supplier<NodeReading> reading;
+    private final Supplier<NodeSample> sample;
 
-    private ServerMetrics(Meters meters, Supplier<NodeReading> reading) {
+    private ServerMetrics(Meters meters, Supplier<NodeSample> sample) {
         this.meters = meters;
-        this.reading = reading;
+        this.sample = sample;
     }
 
-    static void bindTo(Meters meters, Supplier<NodeReading> reading) {
-        var server = new ServerMetrics(meters, reading);
+    static void bindTo(Meters meters, Supplier<NodeSample> sample) {
+        var server = new ServerMetrics(meters, sample);
         server.roles();
         server.log();
         server.history();
         server.requests();
         server.calls();
-        server.underway();
+        server.inFlight();
     }
 
     private void roles() {
@@ -40,7 +40,7 @@ final class ServerMetrics {
         any(
                 "is.mending",
                 "1 while the others repair what this node's journal lost: it does not vote",
-                GroupReading::isMending);
+                GroupSample::isRepairing);
         engine("has.leader", "1 if this node knows a leader", now -> bit(now.leader().isPresent()));
         engine("term", "Term or ballot round", EngineStatus::round);
         engine("voters", "Members with a vote", now -> now.members().voters().size());
@@ -84,63 +84,63 @@ final class ServerMetrics {
         gauge(
                 "mailbox.depth",
                 "What the replica's last turn found waiting",
-                NodeReading::mailboxDepth);
+                NodeSample::mailboxDepth);
         sum(
                 "proposals.pending",
                 "Writes and changes of members accepted and not answered yet",
-                now -> now.requestsInFlight() - now.underway().reads());
-        underway("reads.pending", "Reads that wait for an answer", Underway::reads);
+                now -> now.requestsInFlight() - now.inFlight().reads());
+        inFlight("reads.pending", "Reads that wait for an answer", InFlightStats::reads);
         counter(
                 "requests.refused",
                 "Requests refused because as many as may be were in flight",
-                NodeReading::requestsRefused);
-        gauge("connections", "Connections of clients that are open", NodeReading::connections);
+                NodeSample::requestsRefused);
+        gauge("connections", "Connections of clients that are open", NodeSample::connections);
         counter(
                 "connections.refused",
                 "Connections refused because there were as many as may be",
-                NodeReading::connectionsRefused);
+                NodeSample::connectionsRefused);
     }
 
     private void calls() {
-        calls("calls", "Calls of clients that are open", CallsReading::open);
+        calls("calls", "Calls of clients that are open", CallsSample::open);
         calls(
                 "request.bytes",
                 "Bytes of requests that have come and are not done",
-                CallsReading::requestBytes);
-        calls("answer.bytes", "Bytes of answers on their way", CallsReading::answerBytes);
-        calls("views", "Views of the state that calls keep open", CallsReading::views);
+                CallsSample::requestBytes);
+        calls("answer.bytes", "Bytes of answers on their way", CallsSample::responseBytes);
+        calls("views", "Views of the state that calls keep open", CallsSample::views);
     }
 
-    private void calls(String name, String help, ToDoubleFunction<CallsReading> value) {
+    private void calls(String name, String help, ToDoubleFunction<CallsSample> value) {
         gauge(name, help, now -> value.applyAsDouble(now.calls()));
     }
 
-    private void underway() {
-        underway(
+    private void inFlight() {
+        inFlight(
                 "session.reads.waiting",
                 "Reads that wait until this node has come up to their session",
-                Underway::sessionReads);
+                InFlightStats::sessionReads);
         total(
                 "session.waits",
                 "Reads that have had to wait for that",
-                now -> now.replica().underway().sessionWaits());
-        underway("watches", "Open watches", Underway::watches);
-        underway(
+                now -> now.replica().inFlight().sessionWaits());
+        inFlight("watches", "Open watches", InFlightStats::watches);
+        inFlight(
                 "watches.behind",
                 "Watches that read old changes from the store",
-                Underway::watchesBehind);
+                InFlightStats::watchesBehind);
         meters.gauge(
                 "quorate.snapshot.receive.progress.ratio",
                 "How much is here of the snapshot that comes; NaN if none does",
-                () -> census().max(group -> receiving(group.replica().underway())));
+                () -> stats().max(group -> snapshotReceiveProgress(group.replica().inFlight())));
         meters.gauge(
                 "quorate.scrub.under.way.bytes",
                 "What the scrub under way has read of the store",
-                () -> census().sum(group -> group.replica().underway().scrubBytes()));
+                () -> stats().sum(group -> group.replica().inFlight().scrubBytes()));
     }
 
-    private static double receiving(Underway underway) {
-        return underway.receiving()
+    private static double snapshotReceiveProgress(InFlightStats inFlight) {
+        return inFlight.receiving()
                 .map(now -> now.bytes() == 0 ? 0 : (double) now.bytesDone() / now.bytes())
                 .orElse(Double.NaN);
     }
@@ -149,45 +149,45 @@ final class ServerMetrics {
         engine(name, help, now -> bit(now.role() == role));
     }
 
-    private static double bit(boolean isSo) {
-        return isSo ? 1 : 0;
+    private static double bit(boolean condition) {
+        return condition ? 1 : 0;
     }
 
     private void engine(String name, String help, ToDoubleFunction<EngineStatus> value) {
         replica(name, help, now -> value.applyAsDouble(now.engine()));
     }
 
-    private void underway(String name, String help, ToLongFunction<Underway> value) {
-        sum(name, help, now -> value.applyAsLong(now.underway()));
+    private void inFlight(String name, String help, ToLongFunction<InFlightStats> value) {
+        sum(name, help, now -> value.applyAsLong(now.inFlight()));
     }
 
     private void sum(String name, String help, ToLongFunction<ReplicaStatus> value) {
-        gauge(name, help, now -> now.census().sum(group -> value.applyAsLong(group.replica())));
+        gauge(name, help, now -> now.stats().sum(group -> value.applyAsLong(group.replica())));
     }
 
-    private void any(String name, String help, Predicate<GroupReading> isSo) {
-        gauge(name, help, now -> bit(now.census().count(isSo) > 0));
+    private void any(String name, String help, Predicate<GroupSample> condition) {
+        gauge(name, help, now -> bit(now.stats().count(condition) > 0));
     }
 
-    private void total(String name, String help, ToLongFunction<GroupReading> value) {
-        var total = new Total<>(() -> census().groups(), GroupReading::id, value);
+    private void total(String name, String help, ToLongFunction<GroupSample> value) {
+        var total = new MonotonicSum<>(() -> stats().groups(), GroupSample::id, value);
         counter(name, help, _ -> total.getAsDouble());
     }
 
-    private Census census() {
-        return reading.get().census();
+    private NodeStats stats() {
+        return sample.get().stats();
     }
 
     private void replica(String name, String help, ToDoubleFunction<ReplicaStatus> value) {
         gauge(name, help, now -> value.applyAsDouble(now.replica()));
     }
 
-    private void gauge(String name, String help, ToDoubleFunction<NodeReading> value) {
-        meters.gauge("quorate.server." + name, help, () -> value.applyAsDouble(reading.get()));
+    private void gauge(String name, String help, ToDoubleFunction<NodeSample> value) {
+        meters.gauge("quorate.server." + name, help, () -> value.applyAsDouble(sample.get()));
     }
 
-    private void counter(String name, String help, ToDoubleFunction<NodeReading> value) {
+    private void counter(String name, String help, ToDoubleFunction<NodeSample> value) {
         meters.counter(
-                "quorate.server." + name, help, this, () -> value.applyAsDouble(reading.get()));
+                "quorate.server." + name, help, this, () -> value.applyAsDouble(sample.get()));
     }
 }

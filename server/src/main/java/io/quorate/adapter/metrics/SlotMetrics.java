@@ -9,18 +9,18 @@ final class SlotMetrics {
 
     private SlotMetrics() {}
 
-    static void bindTo(Meters meters, Supplier<Census> census) {
+    static void bindTo(Meters meters, Supplier<NodeStats> stats) {
         meters.gauge(
                 "quorate.paxos.open.slots",
                 "Slots that this node has accepted and not learned",
-                () -> census.get().sum(group -> slots(group).accepted()));
+                () -> stats.get().sum(group -> slots(group).accepted()));
         meters.gauge(
                 "quorate.paxos.missing.slots",
                 "Slots below those in which it holds no value",
-                () -> census.get().sum(group -> slots(group).missing()));
+                () -> stats.get().sum(group -> slots(group).missing()));
     }
 
-    private static OpenSlots slots(GroupReading group) {
+    private static OpenSlots slots(GroupSample group) {
         return group.replica().engine().openSlots();
     }
 }

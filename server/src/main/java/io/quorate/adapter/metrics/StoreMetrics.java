@@ -11,25 +11,25 @@ import java.util.function.ToDoubleFunction;
 final class StoreMetrics {
 
     private final Meters meters;
-    private final Supplier<Optional<StoreReading>> reading;
+    private final Supplier<Optional<StoreSample>> sample;
 
-    private StoreMetrics(Meters meters, Supplier<Optional<StoreReading>> reading) {
+    private StoreMetrics(Meters meters, Supplier<Optional<StoreSample>> sample) {
         this.meters = meters;
-        this.reading = reading;
+        this.sample = sample;
     }
 
-    static void bindTo(Meters meters, Tables tables, Supplier<Optional<StoreReading>> reading) {
-        var store = new StoreMetrics(meters, reading);
+    static void bindTo(Meters meters, GaugeTables tables, Supplier<Optional<StoreSample>> sample) {
+        var store = new StoreMetrics(meters, sample);
         store.gauge(
                 "quorate.mvcc.db.total.size.in.bytes",
                 "The store's files",
-                now -> now.families().stream().mapToLong(StoreReading.Family::fileBytes).sum());
-        store.gauge("quorate.store.cache.bytes", "In the store's cache", StoreReading::cacheBytes);
-        store.gauge("quorate.store.flushes.running", "Flushes under way", StoreReading::flushes);
+                now -> now.families().stream().mapToLong(StoreSample.Family::fileBytes).sum());
+        store.gauge("quorate.store.cache.bytes", "In the store's cache", StoreSample::cacheBytes);
+        store.gauge("quorate.store.flushes.running", "Flushes under way", StoreSample::flushes);
         store.gauge(
                 "quorate.store.compactions.running",
                 "Compactions under way",
-                StoreReading::compactions);
+                StoreSample::compactions);
         store.gauge(
                 "quorate.store.write.stopped",
                 "1 while the store takes no writes until flushes and compactions catch up",
@@ -37,25 +37,25 @@ final class StoreMetrics {
         store.gauge(
                 "quorate.store.background.errors",
                 "Failed flushes and compactions since the store was opened",
-                StoreReading::backgroundErrors);
-        tables.<StoreReading.Family>of(
+                StoreSample::backgroundErrors);
+        tables.<StoreSample.Family>of(
                         "quorate.store.",
-                        () -> reading.get().map(StoreReading::families).orElse(List.of()),
+                        () -> sample.get().map(StoreSample::families).orElse(List.of()),
                         family -> Tags.of("family", family.name()))
-                .gauge("keys", "About how many rows the family has", StoreReading.Family::keys)
-                .gauge("file.bytes", "The family's files", StoreReading.Family::fileBytes)
+                .gauge("keys", "About how many rows the family has", StoreSample.Family::keys)
+                .gauge("file.bytes", "The family's files", StoreSample.Family::fileBytes)
                 .gauge(
                         "new.files",
                         "Files of a flush that no compaction has merged",
-                        StoreReading.Family::newFiles)
-                .gauge("memtable.bytes", "Not in files yet", StoreReading.Family::memtableBytes)
+                        StoreSample.Family::newFiles)
+                .gauge("memtable.bytes", "Not in files yet", StoreSample.Family::memtableBytes)
                 .gauge(
                         "compaction.pending.bytes",
                         "About what compactions have yet to rewrite",
-                        StoreReading.Family::compactionPendingBytes);
+                        StoreSample.Family::compactionPendingBytes);
     }
 
-    private void gauge(String name, String help, ToDoubleFunction<StoreReading> value) {
-        meters.gauge(name, help, () -> reading.get().map(value::applyAsDouble).orElse(Double.NaN));
+    private void gauge(String name, String help, ToDoubleFunction<StoreSample> value) {
+        meters.gauge(name, help, () -> sample.get().map(value::applyAsDouble).orElse(Double.NaN));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 
 import java.lang.invoke.MethodHandles;
@@ -30,10 +30,10 @@ final class RocksBatch implements StoreBatch {
     /** A tag, a family and two lengths. */
     private static final int RECORD_BYTES_MAX = 1 + 3 * 5;
 
-    private static final int BYTES_AT_FIRST = 64 << 10;
+    private static final int INITIAL_BYTES = 64 << 10;
 
     /** A buffer that has grown beyond this is replaced. */
-    private static final int BYTES_KEPT_MAX = 8 << 20;
+    private static final int REUSED_BYTES_MAX = 8 << 20;
 
     private static final byte[] NO_BUFFER = new byte[0];
 
@@ -42,11 +42,11 @@ final class RocksBatch implements StoreBatch {
     private byte[] buffer = NO_BUFFER;
     private int at = HEADER_BYTES;
     private int count;
-    private final Set<Family> putFamilies = EnumSet.noneOf(Family.class);
-    private final Set<Family> deleteFamilies = EnumSet.noneOf(Family.class);
+    private final Set<ColumnFamily> putFamilies = EnumSet.noneOf(ColumnFamily.class);
+    private final Set<ColumnFamily> deleteFamilies = EnumSet.noneOf(ColumnFamily.class);
 
     /**
-     * A batch for families with these ids, by {@link Family#ordinal}.
+     * A batch for families with these ids, by {@link ColumnFamily#ordinal}.
      *
      * @param spare where empty batches leave their buffer, so that idle groups keep none
      */
@@ -56,9 +56,9 @@ final class RocksBatch implements StoreBatch {
     }
 
     @Override
-    public void put(Family family, Bytes key, Bytes first, Bytes second, Bytes third) {
+    public void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third) {
         int valueSize = first.size() + second.size() + third.size();
-        makeRoom((long) RECORD_BYTES_MAX + key.size() + valueSize);
+        ensureCapacity((long) RECORD_BYTES_MAX + key.size() + valueSize);
         begin(FAMILY_VALUE, family);
         writeSize(key.size());
         write(key);
@@ -69,16 +69,16 @@ final class RocksBatch implements StoreBatch {
     }
 
     @Override
-    public void delete(Family family, Bytes key) {
-        makeRoom((long) RECORD_BYTES_MAX + key.size());
+    public void delete(ColumnFamily family, Bytes key) {
+        ensureCapacity((long) RECORD_BYTES_MAX + key.size());
         begin(FAMILY_DELETION, family);
         writeSize(key.size());
         write(key);
     }
 
     @Override
-    public void deleteRange(Family family, Bytes from, Bytes to) {
-        makeRoom((long) RECORD_BYTES_MAX + from.size() + to.size());
+    public void deleteRange(ColumnFamily family, Bytes from, Bytes to) {
+        ensureCapacity((long) RECORD_BYTES_MAX + from.size() + to.size());
         begin(FAMILY_RANGE_DELETION, family);
         writeSize(from.size());
         write(from);
@@ -88,7 +88,7 @@ final class RocksBatch implements StoreBatch {
 
     @Override
     public void clear() {
-        if (buffer.length > 0 && buffer.length <= BYTES_KEPT_MAX) spare.set(buffer);
+        if (buffer.length > 0 && buffer.length <= REUSED_BYTES_MAX) spare.set(buffer);
         buffer = NO_BUFFER;
         at = HEADER_BYTES;
         count = 0;
@@ -96,11 +96,11 @@ final class RocksBatch implements StoreBatch {
         deleteFamilies.clear();
     }
 
-    boolean putsIn(Family family) {
+    boolean putsIn(ColumnFamily family) {
         return putFamilies.contains(family);
     }
 
-    boolean deletesIn(Family family) {
+    boolean deletesIn(ColumnFamily family) {
         return deleteFamilies.contains(family);
     }
 
@@ -111,7 +111,7 @@ final class RocksBatch implements StoreBatch {
         return whole;
     }
 
-    private void begin(byte tag, Family family) {
+    private void begin(byte tag, ColumnFamily family) {
         buffer[at++] = tag;
         writeSize(familyIds[family.ordinal()]);
         count++;
@@ -119,11 +119,11 @@ final class RocksBatch implements StoreBatch {
         else deleteFamilies.add(family);
     }
 
-    private void makeRoom(long more) {
+    private void ensureCapacity(long more) {
         if (buffer.length == 0)
             buffer =
                     Objects.requireNonNullElseGet(
-                            spare.getAndSet(null), () -> new byte[BYTES_AT_FIRST]);
+                            spare.getAndSet(null), () -> new byte[INITIAL_BYTES]);
         long needed = at + more;
         if (needed <= buffer.length) return;
         if (needed > Integer.MAX_VALUE - 16) {

@@ -26,30 +26,30 @@ import java.util.concurrent.locks.LockSupport;
 public final class RocksBudget {
 
     /** The stores are checked whenever this part of the memtables' memory was written. */
-    private static final int LOOKS_A_FILL = 64;
+    private static final int CHECKS_PER_FILL = 64;
 
     /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
     private static final double FILLING_PART = 0.75;
 
     /** After a step of manual compaction, its thread rests so many times as long. */
-    private static final int RESTS_A_STEP = 9;
+    private static final int REST_FACTOR = 9;
 
     private static final long REST_NANOS_MAX = 10_000_000_000L;
 
     /** How often a store is asked whether its manual compaction is due. */
-    private static final long TIDY_CHECK_NANOS = 1_000_000_000;
+    private static final long COMPACTION_CHECK_NANOS = 1_000_000_000;
 
     private final RocksLimits limits;
-    private final OpenFiles files;
+    private final OpenFileLimits files;
     private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
     private final Executor thread;
-    private final Set<RocksStore> untidy = ConcurrentHashMap.newKeySet();
-    private final ScheduledThreadPoolExecutor tidier =
+    private final Set<RocksStore> awaitingCompaction = ConcurrentHashMap.newKeySet();
+    private final ScheduledThreadPoolExecutor compactionThread =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().name("tidying").daemon().factory());
-    private int looks;
+    private int checks;
 
     /** Exists while a store uses it. */
     private Optional<RocksMemory> memory = Optional.empty();
@@ -74,10 +74,10 @@ public final class RocksBudget {
      */
     RocksBudget(RocksLimits limits, Executor thread) {
         this.limits = limits;
-        this.files = new OpenFiles(limits.openFilesMax());
+        this.files = new OpenFileLimits(limits.openFilesMax());
         this.thread = thread;
-        tidier.setKeepAliveTime(5, TimeUnit.SECONDS);
-        tidier.allowCoreThreadTimeOut(true);
+        compactionThread.setKeepAliveTime(5, TimeUnit.SECONDS);
+        compactionThread.allowCoreThreadTimeOut(true);
     }
 
     RocksLimits limits() {
@@ -95,13 +95,13 @@ public final class RocksBudget {
     }
 
     /** The memory for a database that is about to be opened. */
-    synchronized RocksMemory borrow() {
+    synchronized RocksMemory acquireMemory() {
         if (users++ == 0) memory = Optional.of(RocksMemory.of(limits));
         return memory.orElseThrow();
     }
 
     /** A database is closed, or could not be opened. */
-    synchronized void giveBack() {
+    synchronized void releaseMemory() {
         if (--users > 0) return;
         memory.orElseThrow().close();
         memory = Optional.empty();
@@ -110,7 +110,7 @@ public final class RocksBudget {
     void opened(RocksStore store, Path directory, int filesMax) {
         stores.add(store);
         files.opened(store, directory, filesMax);
-        thread.execute(files::divide);
+        thread.execute(files::rebalance);
     }
 
     /** Sets how many files all stores may keep open. */
@@ -121,7 +121,7 @@ public final class RocksBudget {
     /** A store has new files, however little was written. */
     void flushed(RocksStore store) {
         files.count(store);
-        thread.execute(files::divide);
+        thread.execute(files::rebalance);
     }
 
     void closed(RocksStore store) {
@@ -131,33 +131,33 @@ public final class RocksBudget {
 
     /** A store has taken a batch. Never waits. */
     void wrote(int bytes) {
-        if (writtenBytes.addAndGet(bytes) < limits.memtableBytes() / LOOKS_A_FILL) return;
+        if (writtenBytes.addAndGet(bytes) < limits.memtableBytes() / CHECKS_PER_FILL) return;
         writtenBytes.set(0);
-        thread.execute(this::look);
+        thread.execute(this::check);
     }
 
-    /** Schedules a store's {@link Tidying manual compaction}. Never waits. */
-    void tidySoon(RocksStore store) {
-        tidyAfter(store, TIDY_CHECK_NANOS);
+    /** Schedules a store's {@link ManualCompactor manual compaction}. Never waits. */
+    void scheduleCompaction(RocksStore store) {
+        compactAfter(store, COMPACTION_CHECK_NANOS);
     }
 
-    private void tidyAfter(RocksStore store, long nanos) {
-        if (!untidy.add(store)) return;
-        var _ = tidier.schedule(() -> tidy(store), nanos, TimeUnit.NANOSECONDS);
+    private void compactAfter(RocksStore store, long nanos) {
+        if (!awaitingCompaction.add(store)) return;
+        var _ = compactionThread.schedule(() -> compact(store), nanos, TimeUnit.NANOSECONDS);
     }
 
     /** The stores take turns step by step, so that a large one holds no other up. */
-    private void tidy(RocksStore store) {
-        untidy.remove(store);
+    private void compact(RocksStore store) {
+        awaitingCompaction.remove(store);
         long begun = System.nanoTime();
-        Tidying.Progress progress = store.tidyStep();
-        long rest = Math.min(RESTS_A_STEP * (System.nanoTime() - begun), REST_NANOS_MAX);
+        ManualCompactor.Progress progress = store.compactionStep();
+        long rest = Math.min(REST_FACTOR * (System.nanoTime() - begun), REST_NANOS_MAX);
         switch (progress) {
             case MORE -> {
                 if (!store.isShortOfSpace()) LockSupport.parkNanos(rest);
-                tidyAfter(store, 0);
+                compactAfter(store, 0);
             }
-            case LATER -> tidySoon(store);
+            case LATER -> scheduleCompaction(store);
             case DONE -> {}
         }
     }
@@ -167,19 +167,19 @@ public final class RocksBudget {
         return stores.stream().mapToLong(RocksStore::unflushedBytes).sum();
     }
 
-    private void look() {
+    private void check() {
         if (stores.size() > 1) flushFullest();
-        if (++looks % LOOKS_A_FILL != 0) return;
+        if (++checks % CHECKS_PER_FILL != 0) return;
         stores.forEach(RocksStore::checkFiles);
         files.count();
-        files.divide();
+        files.rebalance();
     }
 
     private void flushFullest() {
         record Filling(RocksStore store, long bytes) {}
         List<Filling> fullestFirst =
                 stores.stream()
-                        .map(store -> new Filling(store, store.fillingBytes()))
+                        .map(store -> new Filling(store, store.activeMemtableBytes()))
                         .sorted(Comparator.comparingLong(Filling::bytes).reversed())
                         .toList();
         long bytes = fullestFirst.stream().mapToLong(Filling::bytes).sum();

@@ -13,9 +13,9 @@ import org.rocksdb.Slice;
 final class RocksCursor implements StoreCursor {
 
     private final RocksView view;
-    private final Leases leases;
+    private final CloseGuard guard;
     private final RocksDB db;
-    private final long passedBefore;
+    private final long skippedBefore;
     private final RocksIterator iterator;
     private final ReadOptions options;
     private final Slice bound;
@@ -26,16 +26,16 @@ final class RocksCursor implements StoreCursor {
 
     RocksCursor(
             RocksView view,
-            Leases leases,
+            CloseGuard guard,
             RocksDB db,
             RocksIterator iterator,
             ReadOptions options,
             Slice bound,
-            long passedBefore) {
+            long skippedBefore) {
         this.db = db;
-        this.passedBefore = passedBefore;
+        this.skippedBefore = skippedBefore;
         this.view = view;
-        this.leases = leases;
+        this.guard = guard;
         this.iterator = iterator;
         this.options = options;
         this.bound = bound;
@@ -67,25 +67,25 @@ final class RocksCursor implements StoreCursor {
     @Override
     public void next() {
         requireRow();
-        leases.take();
+        guard.acquire();
         try {
             requireOpen();
             iterator.next();
             load();
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     @Override
     public void seek(Bytes to) {
-        leases.take();
+        guard.acquire();
         try {
             requireOpen();
             iterator.seek(to.toArray());
             load();
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
@@ -103,32 +103,32 @@ final class RocksCursor implements StoreCursor {
     }
 
     @Override
-    public long passed() {
-        leases.take();
+    public long skipped() {
+        guard.acquire();
         try {
-            return passed(db) - passedBefore;
+            return skipped(db) - skippedBefore;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /**
-     * How many removed or replaced rows the iterators of this thread have skipped, as RocksDB counts
-     * them.
+     * How many removed or replaced rows the iterators of this thread have skipped, as RocksDB
+     * counts them.
      */
-    static long passed(RocksDB db) {
+    static long skipped(RocksDB db) {
         var counts = db.getPerfContext();
         return counts.getInternalKeySkippedCount() + counts.getInternalDeleteSkippedCount();
     }
 
     @Override
     public void close() {
-        if (!leases.tryTake()) return;
+        if (!guard.tryAcquire()) return;
         try {
-            view.forget(this);
+            view.unregister(this);
             release();
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 

@@ -14,14 +14,17 @@ public record RocksLimits(
         long blockCacheBytes, long memtableBytes, int backgroundJobs, int openFilesMax) {
 
     /**
-     * The compaction threads of the process. A store uses one at a time, and one store at a time is compacted manually. So one thread is always left for the compactions that writes wait for.
+     * The compaction threads of the process. A store uses one at a time, and one store at a time is
+     * compacted manually. So one thread is always left for the compactions that writes wait for.
      */
     public static final int COMPACTION_THREADS = 2;
 
     /** The descriptors of a store that can keep ten tables open. */
     public static final int STORE_FILES_USUAL = 20;
 
-    /** The descriptors of a store that keeps two. Nine are its directory, lock, logs and manifest. */
+    /**
+     * The descriptors of a store that keeps two. Nine are its directory, lock, logs and manifest.
+     */
     public static final int STORE_FILES_MIN = 12;
 
     /** For a node on two shared cores. */

@@ -11,17 +11,17 @@ record RocksMemory(Cache cache, WriteBufferManager memtables) {
      * The part of the cache that is reserved for indexes and filters. If a file is read at random,
      * every read needs them, and they are about a hundred times the size of a block.
      */
-    private static final double INDEX_PART = 0.5;
+    private static final double INDEX_RATIO = 0.5;
 
     /**
      * The cache has two to the power of this many shards, by hash. By default RocksDB would make so
      * many that the filter of a large file fits into none, and every get would read it from the
      * file.
      */
-    private static final int CACHE_PARTS_LOG = 2;
+    private static final int CACHE_SHARD_BITS = 2;
 
     static RocksMemory of(RocksLimits limits) {
-        var cache = new LRUCache(limits.memoryBytesMax(), CACHE_PARTS_LOG, false, INDEX_PART);
+        var cache = new LRUCache(limits.memoryBytesMax(), CACHE_SHARD_BITS, false, INDEX_RATIO);
         return new RocksMemory(cache, new WriteBufferManager(limits.memtableBytes(), cache));
     }
 

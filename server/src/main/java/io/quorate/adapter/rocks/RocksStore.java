@@ -2,8 +2,8 @@ package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.state.Rows;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
@@ -43,64 +43,64 @@ public final class RocksStore implements Store {
     /**
      * One of this many gets leaves its block in the cache. Keys that are read again are cached
      * above this store. If clients read keys evenly at random, no block is needed again soon, and
-     * evicting another for it costs as much as reading it. If a client reads keys in order, it still
-     * finds most blocks.
+     * evicting another for it costs as much as reading it. If a client reads keys in order, it
+     * still finds most blocks.
      */
-    private static final int GETS_A_FILL = 8;
+    private static final int GETS_PER_CACHE_FILL = 8;
 
     private final RocksDB db;
     private final RocksTuning tuning;
     private final ColumnFamilyHandle[] handles;
     private final int[] familyIds;
     private final StoreListener listener;
-    private final Tidying tidying;
+    private final ManualCompactor compactor;
     private final WriteOptions writeOptions =
             new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final ReadOptions readOptions = new ReadOptions();
-    private final ReadOptions passingOptions = new ReadOptions().setFillCache(false);
+    private final ReadOptions noCacheOptions = new ReadOptions().setFillCache(false);
     private final ReadOptions durableOptions =
             new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER).setFillCache(false);
     private final FlushOptions flushOptions =
             new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
-    private final Leases leases = new Leases();
+    private final CloseGuard guard = new CloseGuard();
     private final WriteThrottle throttle = new WriteThrottle(this::delayedRate, System::nanoTime);
     private final AtomicInteger gets = new AtomicInteger();
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
 
-    /** Takes an open database and the handles of its families, by {@link Family#ordinal}. */
+    /** Takes an open database and the handles of its families, by {@link ColumnFamily#ordinal}. */
     RocksStore(
             RocksDB db, RocksTuning tuning, ColumnFamilyHandle[] handles, StoreListener listener) {
         this.db = db;
         this.tuning = tuning;
         this.handles = handles;
         this.listener = listener;
-        this.tidying = new Tidying(db, this::handle);
+        this.compactor = new ManualCompactor(db, this::handle);
         this.familyIds = Arrays.stream(handles).mapToInt(ColumnFamilyHandle::getID).toArray();
     }
 
     /** Opens the store in a directory, which is created if it is missing. */
-    public static RocksStore open(Path directory) throws CannotOpen {
+    public static RocksStore open(Path directory) throws StoreOpenException {
         return open(directory, RocksLimits.DEFAULT);
     }
 
     /** Opens the store in a directory, which is created if it is missing. */
-    public static RocksStore open(Path directory, RocksLimits limits) throws CannotOpen {
-        return RocksOpening.open(directory, new RocksBudget(limits), StoreListener.NOBODY);
+    public static RocksStore open(Path directory, RocksLimits limits) throws StoreOpenException {
+        return RocksOpener.open(directory, new RocksBudget(limits), StoreListener.NONE);
     }
 
     @Override
-    public Optional<Bytes> get(Family family, Bytes key) {
-        boolean fills = gets.getAndIncrement() % GETS_A_FILL == 0;
-        return get(family, key, fills ? readOptions : passingOptions);
+    public Optional<Bytes> get(ColumnFamily family, Bytes key) {
+        boolean fills = gets.getAndIncrement() % GETS_PER_CACHE_FILL == 0;
+        return get(family, key, fills ? readOptions : noCacheOptions);
     }
 
     @Override
-    public Optional<Bytes> durable(Family family, Bytes key) {
+    public Optional<Bytes> durable(ColumnFamily family, Bytes key) {
         return get(family, key, durableOptions);
     }
 
-    Optional<Bytes> get(Family family, Bytes key, ReadOptions options) {
-        leases.take();
+    Optional<Bytes> get(ColumnFamily family, Bytes key, ReadOptions options) {
+        guard.acquire();
         try {
             byte[] value =
                     db.get(handle(family), options, key.array(), key.arrayOffset(), key.size());
@@ -108,7 +108,7 @@ public final class RocksStore implements Store {
         } catch (RocksDBException failure) {
             throw failed("a read", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
@@ -121,13 +121,13 @@ public final class RocksStore implements Store {
     public boolean write(StoreBatch batch) {
         if (isThrottled()) return false;
         byte[] serialized = ((RocksBatch) batch).serialized();
-        leases.take();
+        guard.acquire();
         try (WriteBatch rows = new WriteBatch(serialized)) {
             long begun = System.nanoTime();
             db.write(writeOptions, rows);
             listener.wrote(System.nanoTime() - begun);
             throttle.written(serialized.length);
-            if (tidying.isDueAfter((RocksBatch) batch)) tuning.budget().tidySoon(this);
+            if (compactor.isDueAfter((RocksBatch) batch)) tuning.budget().scheduleCompaction(this);
             tuning.budget().wrote(serialized.length);
             return true;
         } catch (RocksDBException failure) {
@@ -135,7 +135,7 @@ public final class RocksStore implements Store {
             throttle.refused(serialized.length);
             return false;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
@@ -145,46 +145,48 @@ public final class RocksStore implements Store {
     }
 
     private long delayedRate() {
-        return look((_, _) -> db.getLongProperty("rocksdb.actual-delayed-write-rate")).orElse(0L);
+        return readProperty((_, _) -> db.getLongProperty("rocksdb.actual-delayed-write-rate"))
+                .orElse(0L);
     }
 
     @Override
     public long freeBytes() {
         if (isStoppedForSpace()) return 0;
-        return Math.max(0, tidying.freeBytes() - tuning.budget().unflushedBytes());
+        return Math.max(0, compactor.freeBytes() - tuning.budget().unflushedBytes());
     }
 
     /** The size of all memtables. */
     long unflushedBytes() {
-        return look((_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"))
+        return readProperty(
+                        (_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"))
                 .orElse(0L);
     }
 
     @Override
     public StoreView view() {
-        leases.take();
+        guard.acquire();
         try {
-            RocksView view = new RocksView(this, db, leases);
+            RocksView view = new RocksView(this, db, guard);
             views.add(view);
             return view;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** A view was closed. */
-    void forget(RocksView view) {
+    void unregister(RocksView view) {
         views.remove(view);
     }
 
-    ColumnFamilyHandle handle(Family family) {
+    ColumnFamilyHandle handle(ColumnFamily family) {
         return handles[family.ordinal()];
     }
 
     @Override
     public boolean flush() {
         if (isStoppedForSpace()) return false;
-        leases.take();
+        guard.acquire();
         try {
             long begun = System.nanoTime();
             db.flush(flushOptions, List.of(handles));
@@ -195,7 +197,7 @@ public final class RocksStore implements Store {
             if (isNoSpace(failure)) return false;
             throw failed("a flush", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
@@ -207,7 +209,7 @@ public final class RocksStore implements Store {
      */
     boolean checkpoint(Path directory) {
         if (isStoppedForSpace()) return false;
-        leases.take();
+        guard.acquire();
         try (Checkpoint checkpoint = Checkpoint.create(db)) {
             db.flush(flushOptions, List.of(handles));
             checkpoint.createCheckpoint(directory.toString());
@@ -218,26 +220,26 @@ public final class RocksStore implements Store {
             if (isNoSpace(failure)) return false;
             throw failed("a checkpoint", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** What is wrong with the files, by the checksums of all their blocks; empty if nothing is. */
-    Optional<String> whyDamaged() {
-        leases.take();
+    Optional<String> whyCorrupt() {
+        guard.acquire();
         try {
             db.verifyChecksum();
             return Optional.empty();
         } catch (RocksDBException failure) {
             return Optional.of(String.valueOf(failure.getMessage()));
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     @Override
     public long bytes() {
-        leases.take();
+        guard.acquire();
         try {
             long bytes = 0;
             for (ColumnFamilyHandle handle : handles) {
@@ -247,7 +249,7 @@ public final class RocksStore implements Store {
         } catch (RocksDBException failure) {
             throw failed("a property", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
@@ -268,7 +270,7 @@ public final class RocksStore implements Store {
     }
 
     private boolean isStoppedBy(Predicate<RocksDBException> cause) {
-        if (!leases.tryTake()) return false;
+        if (!guard.tryAcquire()) return false;
         try (var nothing = new WriteBatch()) {
             if (db.getLongProperty("rocksdb.background-errors") > 0)
                 db.write(writeOptions, nothing);
@@ -276,13 +278,14 @@ public final class RocksStore implements Store {
         } catch (RocksDBException failure) {
             return cause.test(failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** The size of the memtables that take writes. */
-    long fillingBytes() {
-        return look((_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-active-mem-table"))
+    long activeMemtableBytes() {
+        return readProperty(
+                        (_, _) -> db.getAggregatedLongProperty("rocksdb.cur-size-active-mem-table"))
                 .orElse(0L);
     }
 
@@ -296,29 +299,29 @@ public final class RocksStore implements Store {
 
     /** Has the small files merged if there are too many. Never waits. */
     void checkFiles() {
-        tidying.checkFiles();
-        tuning.budget().tidySoon(this);
+        compactor.checkFiles();
+        tuning.budget().scheduleCompaction(this);
     }
 
-    /** Does all {@link Tidying manual compaction} that is possible now. */
-    void tidy() {
-        if (!isStoppedForSpace()) attempt(tidying::tidy);
+    /** Does all {@link ManualCompactor manual compaction} that is possible now. */
+    void compactNow() {
+        if (!isStoppedForSpace()) attempt(compactor::compactNow);
     }
 
     /** Does one step of it. If the disk has failed, the next write or flush says so. */
-    Tidying.Progress tidyStep() {
-        if (!leases.tryTake()) return Tidying.Progress.DONE;
+    ManualCompactor.Progress compactionStep() {
+        if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
         try {
-            return isStoppedForSpace() ? Tidying.Progress.LATER : tidying.step();
+            return isStoppedForSpace() ? ManualCompactor.Progress.LATER : compactor.step();
         } catch (RocksDBException refused) {
-            return Tidying.Progress.LATER;
+            return ManualCompactor.Progress.LATER;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     boolean isShortOfSpace() {
-        return tidying.isShortOfSpace();
+        return compactor.isShortOfSpace();
     }
 
     /** Returns whether that worked. */
@@ -333,72 +336,73 @@ public final class RocksStore implements Store {
 
     /** For work that may be left out. If the disk has failed, the next write or flush says so. */
     private boolean attempt(Attempt work) {
-        if (!leases.tryTake()) return false;
+        if (!guard.tryAcquire()) return false;
         try {
             work.run();
             return true;
         } catch (RocksDBException refused) {
             return false;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     boolean isClosed() {
-        return look((_, _) -> true).isEmpty();
+        return readProperty((_, _) -> true).isEmpty();
     }
 
     /** Reads properties of the open database; empty if it is closed. */
-    <T> Optional<T> look(Look<T> look) {
-        if (!leases.tryTake()) return Optional.empty();
+    <T> Optional<T> readProperty(PropertyReader<T> readProperty) {
+        if (!guard.tryAcquire()) return Optional.empty();
         try {
-            return Optional.of(look.at(db, handles));
+            return Optional.of(readProperty.read(db, handles));
         } catch (RocksDBException failure) {
             throw failed("a property", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** Reads properties. */
-    interface Look<T> {
-        T at(RocksDB db, ColumnFamilyHandle[] handles) throws RocksDBException;
+    interface PropertyReader<T> {
+        T read(RocksDB db, ColumnFamilyHandle[] handles) throws RocksDBException;
     }
 
     /** Changes options of a family in an open store. Tests use it to force stalls. */
-    void change(Family family, MutableColumnFamilyOptions options) throws RocksDBException {
-        leases.take();
+    void setOptions(ColumnFamily family, MutableColumnFamilyOptions options)
+            throws RocksDBException {
+        guard.acquire();
         try {
             db.setOptions(handle(family), options);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** RocksDB's report on a family's files, flushes and compactions, for tuning. */
-    String describe(Family family) {
-        leases.take();
+    String describe(ColumnFamily family) {
+        guard.acquire();
         try {
             return db.getProperty(handle(family), "rocksdb.cfstats-no-file-histogram");
         } catch (RocksDBException failure) {
             throw failed("a property", failure);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     @Override
     public void close() {
-        tidying.cancel();
-        if (!leases.close()) return;
-        tidying.close();
+        compactor.cancel();
+        if (!guard.close()) return;
+        compactor.close();
         tuning.budget().closed(this);
         views.forEach(RocksView::release);
         for (ColumnFamilyHandle handle : handles) handle.close();
         db.close();
         writeOptions.close();
         readOptions.close();
-        passingOptions.close();
+        noCacheOptions.close();
         durableOptions.close();
         flushOptions.close();
         tuning.close();
@@ -406,9 +410,12 @@ public final class RocksStore implements Store {
 
     /** Writes the row with the layout's format if it is missing. */
     void ensureFormat() {
-        if (get(Family.META, Rows.FORMAT_KEY).isPresent()) return;
+        if (get(ColumnFamily.META, RowLayout.FORMAT_KEY).isPresent()) return;
         StoreBatch batch = batch();
-        batch.put(Family.META, Rows.FORMAT_KEY, Rows.format(Rows.FORMAT_OF_VERSION_1));
+        batch.put(
+                ColumnFamily.META,
+                RowLayout.FORMAT_KEY,
+                RowLayout.format(RowLayout.FORMAT_OF_VERSION_1));
         InvariantViolation.require(write(batch), "a fresh store refuses its first row");
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.store.Store;
-import io.quorate.replica.snapshot.Stores;
+import io.quorate.replica.storage.StoreFactory;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** RocksDB databases, in the subdirectories of one directory. */
-public final class RocksStores implements Stores {
+public final class RocksStores implements StoreFactory {
 
     /** For a copy from which only one row is read. */
     private static final RocksLimits SMALL = new RocksLimits(1L << 20, 1L << 20, 1, 16);
@@ -20,7 +20,7 @@ public final class RocksStores implements Stores {
     private final Queue<RocksStore> opened = new ConcurrentLinkedQueue<>();
 
     public RocksStores(Path root, RocksLimits limits) {
-        this(root, new RocksBudget(limits), StoreListener.NOBODY);
+        this(root, new RocksBudget(limits), StoreListener.NONE);
     }
 
     /**
@@ -33,11 +33,11 @@ public final class RocksStores implements Stores {
     }
 
     /**
-     * The statistics of the live database; empty if none is open. That is the one that has been open
-     * for longest, because an incoming state is opened beside it.
+     * The statistics of the live database; empty if none is open. That is the one that has been
+     * open for longest, because an incoming state is opened beside it.
      */
-    public Optional<RocksFigures> figures() {
-        return opened.stream().flatMap(store -> RocksFigures.of(store).stream()).findFirst();
+    public Optional<RocksStats> stats() {
+        return opened.stream().flatMap(store -> RocksStats.of(store).stream()).findFirst();
     }
 
     /** Whether a disk quota has stopped a database until it is reopened. Any thread may ask. */
@@ -46,16 +46,16 @@ public final class RocksStores implements Stores {
     }
 
     @Override
-    public Store open(String directory) throws CannotOpen {
-        RocksStore store = RocksOpening.open(root.resolve(directory), budget, listener);
+    public Store open(String directory) throws StoreOpenException {
+        RocksStore store = RocksOpener.open(root.resolve(directory), budget, listener);
         opened.removeIf(RocksStore::isClosed);
         opened.add(store);
         return store;
     }
 
     @Override
-    public Store openToRead(String directory) throws CannotOpen {
-        return RocksOpening.openToRead(
+    public Store openReadOnly(String directory) throws StoreOpenException {
+        return RocksOpener.openToRead(
                 root.resolve(directory), new RocksBudget(SMALL, Runnable::run));
     }
 
@@ -66,12 +66,12 @@ public final class RocksStores implements Stores {
 
     /** All rows are in table files, which are written only once. */
     @Override
-    public boolean isFinal(String file) {
+    public boolean isImmutable(String file) {
         return file.endsWith(".sst");
     }
 
     @Override
-    public Optional<String> whyDamaged(Store store) {
-        return ((RocksStore) store).whyDamaged();
+    public Optional<String> whyCorrupt(Store store) {
+        return ((RocksStore) store).whyCorrupt();
     }
 }

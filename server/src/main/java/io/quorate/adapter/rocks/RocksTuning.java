@@ -1,6 +1,6 @@
 package io.quorate.adapter.rocks;
 
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -20,7 +20,7 @@ import java.util.List;
 /** The options for RocksDB, and the native objects that all its families share. */
 final class RocksTuning implements AutoCloseable {
 
-    private static final int BLOOM_BITS_A_KEY = 10;
+    private static final int BLOOM_BITS_PER_KEY = 10;
     private static final long BLOCK_BYTES = 8 << 10;
 
     /** Small blocks, because a get reads and checks a whole block for one row. */
@@ -34,7 +34,7 @@ final class RocksTuning implements AutoCloseable {
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 
-    private static final int MEMTABLES_OF_A_FAMILY_MAX = 4;
+    private static final int MEMTABLES_PER_FAMILY_MAX = 4;
 
     /** Files with one flush each. With more of them, reads get slower and writes cheaper. */
     private static final int FILES_TO_COMPACT = 8;
@@ -49,8 +49,10 @@ final class RocksTuning implements AutoCloseable {
     /** The manifest takes disk space in such steps. */
     private static final long MANIFEST_STEP_BYTES = 256 << 10;
 
-    /** The limit on open files is rounded up for each shard of the table cache, so it has only one. */
-    private static final int OPEN_FILE_PARTS_LOG = 0;
+    /**
+     * The limit on open files is rounded up for each shard of the table cache, so it has only one.
+     */
+    private static final int TABLE_CACHE_SHARD_BITS = 0;
 
     private final List<RocksObject> owned = new ArrayList<>();
     private final RocksLimits limits;
@@ -60,7 +62,7 @@ final class RocksTuning implements AutoCloseable {
     RocksTuning(RocksBudget budget) {
         this.budget = budget;
         this.limits = budget.limits();
-        this.memory = budget.borrow();
+        this.memory = budget.acquireMemory();
     }
 
     RocksBudget budget() {
@@ -78,7 +80,7 @@ final class RocksTuning implements AutoCloseable {
                 .setParanoidChecks(true)
                 .setMaxBackgroundJobs(limits.backgroundJobs())
                 .setMaxOpenFiles(budget.filesLeft())
-                .setTableCacheNumshardbits(OPEN_FILE_PARTS_LOG)
+                .setTableCacheNumshardbits(TABLE_CACHE_SHARD_BITS)
                 .setMaxFileOpeningThreads(1)
                 .setWriteBufferManager(memory.memtables())
                 .setAllowConcurrentMemtableWrite(false)
@@ -95,11 +97,11 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /** Options of one family. */
-    ColumnFamilyOptions family(Family family) {
+    ColumnFamilyOptions family(ColumnFamily family) {
         ColumnFamilyOptions options = own(new ColumnFamilyOptions());
         options.setWriteBufferSize(limits.memtableBytes() / MEMTABLES_AT_ONCE)
                 .setArenaBlockSize(MEMTABLE_STEP_BYTES)
-                .setMaxWriteBufferNumber(MEMTABLES_OF_A_FAMILY_MAX)
+                .setMaxWriteBufferNumber(MEMTABLES_PER_FAMILY_MAX)
                 .setLevel0FileNumCompactionTrigger(FILES_TO_COMPACT)
                 .setLevel0SlowdownWritesTrigger(FILES_TO_SLOW_DOWN)
                 .setLevel0StopWritesTrigger(FILES_TO_STOP)
@@ -107,15 +109,16 @@ final class RocksTuning implements AutoCloseable {
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setForceConsistencyChecks(true)
                 .setTableFormatConfig(table(family));
-        if (family == Family.HISTORY) compactByRuns(options);
+        if (family == ColumnFamily.HISTORY) useUniversalCompaction(options);
         return options;
     }
 
     /**
      * HISTORY only grows, in random order, and is seldom read. Levels would rewrite most of it at
-     * each compaction. With universal compaction, runs of equal size, merged six at a time, are rewritten seldom.
+     * each compaction. With universal compaction, runs of equal size, merged six at a time, are
+     * rewritten seldom.
      */
-    private void compactByRuns(ColumnFamilyOptions options) {
+    private void useUniversalCompaction(ColumnFamilyOptions options) {
         options.setCompactionStyle(CompactionStyle.UNIVERSAL)
                 .setCompactionOptionsUniversal(
                         own(new CompactionOptionsUniversal())
@@ -125,7 +128,7 @@ final class RocksTuning implements AutoCloseable {
                                 .setAllowTrivialMove(true));
     }
 
-    private BlockBasedTableConfig table(Family family) {
+    private BlockBasedTableConfig table(ColumnFamily family) {
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig()
                         .setBlockCache(memory.cache())
@@ -134,9 +137,9 @@ final class RocksTuning implements AutoCloseable {
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true)
                         .setPinL0FilterAndIndexBlocksInCache(true);
-        if (family == Family.LATEST) {
+        if (family == ColumnFamily.LATEST) {
             table.setBlockSize(BLOCK_OF_GETS_BYTES)
-                    .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_A_KEY, false)));
+                    .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
         }
         return table;
     }
@@ -149,6 +152,6 @@ final class RocksTuning implements AutoCloseable {
     @Override
     public void close() {
         for (RocksObject object : owned.reversed()) object.close();
-        budget.giveBack();
+        budget.releaseMemory();
     }
 }

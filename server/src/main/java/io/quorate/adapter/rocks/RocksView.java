@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
@@ -23,65 +23,68 @@ final class RocksView implements StoreView {
 
     private final RocksStore store;
     private final RocksDB db;
-    private final Leases leases;
+    private final CloseGuard guard;
     private final Snapshot snapshot;
     private final ReadOptions readOptions;
     private final List<RocksCursor> cursors = new ArrayList<>();
     private boolean released;
 
     /** A view of the current state. The caller must hold the close guard. */
-    RocksView(RocksStore store, RocksDB db, Leases leases) {
+    RocksView(RocksStore store, RocksDB db, CloseGuard guard) {
         this.store = store;
         this.db = db;
-        this.leases = leases;
+        this.guard = guard;
         this.snapshot = db.getSnapshot();
         this.readOptions = new ReadOptions().setSnapshot(snapshot);
     }
 
     @Override
-    public Optional<Bytes> get(Family family, Bytes key) {
+    public Optional<Bytes> get(ColumnFamily family, Bytes key) {
         requireOpen();
         return store.get(family, key, readOptions);
     }
 
     @Override
-    public StoreCursor cursor(Family family, Bytes from, Bytes to) {
-        leases.take();
+    public StoreCursor cursor(ColumnFamily family, Bytes from, Bytes to) {
+        guard.acquire();
         try {
             requireOpen();
             Slice bound = new Slice(to.toArray());
             ReadOptions options =
                     new ReadOptions(readOptions).setFillCache(false).setIterateUpperBound(bound);
-            long passed = RocksCursor.passed(db);
+            long skipped = RocksCursor.skipped(db);
             RocksIterator iterator = db.newIterator(store.handle(family), options);
             RocksCursor cursor =
-                    new RocksCursor(this, leases, db, iterator, options, bound, passed);
+                    new RocksCursor(this, guard, db, iterator, options, bound, skipped);
             cursors.add(cursor);
             iterator.seek(from.toArray());
             cursor.load();
             return cursor;
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
     /** A cursor was closed. The caller must hold the close guard. */
-    void forget(RocksCursor cursor) {
+    void unregister(RocksCursor cursor) {
         cursors.remove(cursor);
     }
 
     @Override
     public void close() {
-        if (!leases.tryTake()) return;
+        if (!guard.tryAcquire()) return;
         try {
             release();
-            store.forget(this);
+            store.unregister(this);
         } finally {
-            leases.giveBack();
+            guard.release();
         }
     }
 
-    /** Frees the snapshot and its cursors. The caller must hold the close guard, unless the store is closed. */
+    /**
+     * Frees the snapshot and its cursors. The caller must hold the close guard, unless the store is
+     * closed.
+     */
     void release() {
         if (released) return;
         released = true;

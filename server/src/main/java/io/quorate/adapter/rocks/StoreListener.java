@@ -4,7 +4,7 @@ package io.quorate.adapter.rocks;
 public interface StoreListener {
 
     /** A listener that ignores everything. */
-    StoreListener NOBODY =
+    StoreListener NONE =
             new StoreListener() {
                 @Override
                 public void wrote(long nanos) {}

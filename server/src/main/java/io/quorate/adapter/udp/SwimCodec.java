@@ -3,7 +3,7 @@ package io.quorate.adapter.udp;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.swim.News;
+import io.quorate.core.swim.MemberUpdate;
 import io.quorate.core.swim.Probe;
 import io.quorate.core.swim.SwimMessage;
 
@@ -39,11 +39,11 @@ public record SwimCodec(long clusterId) {
         out.put((byte) KINDS.indexOf(message.kind()));
         put(out, message.probe().prober());
         put(out, message.probe().target());
-        out.putInt(message.probe().number()).put((byte) message.news().size());
-        for (News news : message.news()) {
-            put(out, news.member());
-            out.putInt(news.incarnation()).put((byte) news.accusers().size());
-            for (NodeId accuser : news.accusers()) put(out, accuser);
+        out.putInt(message.probe().number()).put((byte) message.updates().size());
+        for (MemberUpdate update : message.updates()) {
+            put(out, update.member());
+            out.putInt(update.incarnation()).put((byte) update.accusers().size());
+            for (NodeId accuser : update.accusers()) put(out, accuser);
         }
         return out.putInt(0, checksum(out.flip().position(Integer.BYTES))).rewind();
     }
@@ -63,7 +63,7 @@ public record SwimCodec(long clusterId) {
                             id(in),
                             KINDS.get(in.get()),
                             new Probe(id(in), id(in), in.getInt()),
-                            list(in, SwimCodec::news));
+                            list(in, SwimCodec::update));
             return in.hasRemaining() ? Optional.empty() : Optional.of(message);
         } catch (BufferUnderflowException
                 | IndexOutOfBoundsException
@@ -72,8 +72,8 @@ public record SwimCodec(long clusterId) {
         }
     }
 
-    private static News news(ByteBuffer in) {
-        return new News(id(in), in.getInt(), list(in, SwimCodec::id));
+    private static MemberUpdate update(ByteBuffer in) {
+        return new MemberUpdate(id(in), in.getInt(), list(in, SwimCodec::id));
     }
 
     private static NodeId id(ByteBuffer in) {

@@ -16,15 +16,15 @@ import java.util.function.Predicate;
  * The replicas of a quorum keyspace, as the directory has decided them.
  *
  * @param secret random bytes that sign the contexts of clients; never shown to a client
- * @param edition grows with each change
+ * @param version grows with each change
  * @param seats one for each replica that the ring has ever had. Dots name them by index
  */
-public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat> seats) {
+public record Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
 
     public static final int SECRET_BYTES = 16;
 
     /** More versions than a ring's seats allow. So a restored ring is newer than all before it. */
-    private static final long RESTORE_EDITIONS = 4L * Dot.SEATS_MAX;
+    private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
     /** A seat passes through these in order, and may skip some. */
     public enum Stage {
@@ -54,7 +54,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
      *
      * @throws IllegalArgumentException with a message for users, if there are too few members
      */
-    public static Ring found(
+    public static Ring create(
             RingSettings settings, Bytes secret, Collection<NodeId> members, Zones zones) {
         if (members.size() < settings.copies()) {
             throw new IllegalArgumentException(
@@ -63,7 +63,7 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
                             + members.size());
         }
         var empty = new Ring(settings, secret, 0, List.of());
-        return empty.with(empty.following(members, zones, Stage.FULL));
+        return empty.with(empty.seatsFor(members, zones, Stage.FULL));
     }
 
     /**
@@ -74,9 +74,9 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return with(
                 switch (change) {
-                    case RingChange.Follow() -> following(members, zones, Stage.NEW);
-                    case RingChange.Joined(int seat) -> moving(seat, Stage.NEW, Stage.FULL);
-                    case RingChange.Left(int seat) -> moving(seat, Stage.LEAVING, Stage.GONE);
+                    case RingChange.Follow() -> seatsFor(members, zones, Stage.NEW);
+                    case RingChange.Joined(int seat) -> withStage(seat, Stage.NEW, Stage.FULL);
+                    case RingChange.Left(int seat) -> withStage(seat, Stage.LEAVING, Stage.GONE);
                 });
     }
 
@@ -86,10 +86,10 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     }
 
     private Ring with(List<Seat> next) {
-        return next.equals(seats) ? this : new Ring(settings, secret, edition + 1, next);
+        return next.equals(seats) ? this : new Ring(settings, secret, version + 1, next);
     }
 
-    private List<Seat> following(Collection<NodeId> members, Zones zones, Stage ofNewcomers) {
+    private List<Seat> seatsFor(Collection<NodeId> members, Zones zones, Stage newSeatStage) {
         if (members.isEmpty()) return seats;
         List<Seat> next = new ArrayList<>();
         for (Seat seat : seats) {
@@ -102,11 +102,11 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
         new Placement(zones, secret.at(0))
                 .add(settings.copies(), staying, free).stream()
                         .limit(Dot.SEATS_MAX - seats.size())
-                        .forEach(node -> next.add(new Seat(node, ofNewcomers)));
+                        .forEach(node -> next.add(new Seat(node, newSeatStage)));
         return next;
     }
 
-    private List<Seat> moving(int seat, Stage from, Stage to) {
+    private List<Seat> withStage(int seat, Stage from, Stage to) {
         if (seat < 0 || seat >= seats.size() || seats.get(seat).stage != from) return seats;
         List<Seat> next = new ArrayList<>(seats);
         next.set(seat, new Seat(seats.get(seat).node, to));
@@ -116,11 +116,11 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     /** The ring of a restored cluster. Its members take new seats, and merge what they have. */
     public Ring restored() {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
-        return new Ring(settings, secret, edition + RESTORE_EDITIONS, gone);
+        return new Ring(settings, secret, version + RESTORE_VERSION_JUMP, gone);
     }
 
     /** Whether nothing is left to change for these voters. */
-    public boolean hasFollowed(Collection<NodeId> members) {
+    public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
     }
 
@@ -154,8 +154,8 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     }
 
     /** Whether this is a later version of the same ring. */
-    public boolean follows(Ring earlier) {
-        return edition > earlier.edition
+    public boolean isNewerThan(Ring earlier) {
+        return version > earlier.version
                 && secret.equals(earlier.secret)
                 && settings.equals(earlier.settings);
     }
@@ -172,12 +172,12 @@ public record Ring(RingSettings settings, Bytes secret, long edition, List<Seat>
     /** A dot as people read it, as in {@code n1.10r5k2:42}. */
     public String name(Dot dot) {
         if (dot.seat() >= seats.size()) return dot.toString();
-        return dot.named(seats.get(dot.seat()).node.name());
+        return dot.format(seats.get(dot.seat()).node.name());
     }
 
     @Override
     public String toString() {
-        var text = new StringJoiner(", ", "edition " + edition + ": ", "");
+        var text = new StringJoiner(", ", "edition " + version + ": ", "");
         for (Seat seat : seats) {
             if (seat.stage != Stage.GONE) text.add(seat.node + " " + seat.stage);
         }

@@ -1,6 +1,9 @@
 package io.quorate.core.causal;
 
-/** A change of a ring's membership, which a replica proposes to the directory. A change that is late or repeated has no effect. */
+/**
+ * A change of a ring's membership, which a replica proposes to the directory. A change that is late
+ * or repeated has no effect.
+ */
 public sealed interface RingChange {
 
     /** Replicas that are no members begin to leave, and other members take the free places. */

@@ -16,7 +16,7 @@ public final class RingCodec {
     public static void write(RowWriter to, Ring ring) {
         RingSettings settings = ring.settings();
         to.varint(settings.copies()).varint(settings.r()).varint(settings.w());
-        to.choice(settings.conflict()).raw(ring.secret()).varint(ring.edition());
+        to.choice(settings.conflict()).raw(ring.secret()).varint(ring.version());
         to.list(ring.seats(), seat -> to.text(seat.node().name()).choice(seat.stage()));
     }
 
@@ -50,7 +50,7 @@ public final class RingCodec {
             case FOLLOW -> new RingChange.Follow();
             case JOINED -> new RingChange.Joined(from.intVarint());
             case LEFT -> new RingChange.Left(from.intVarint());
-            default -> throw from.broken("has the unknown change of a ring " + kind);
+            default -> throw from.malformed("has the unknown change of a ring " + kind);
         };
     }
 }

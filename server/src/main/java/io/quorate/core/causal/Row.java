@@ -13,9 +13,9 @@ import java.util.function.Predicate;
  * @param siblings ascending by dot
  * @param context each write of this key with one of these dots is a sibling or was superseded
  */
-public record Row(List<Sibling> siblings, Dots context) {
+public record Row(List<Sibling> siblings, DotSet context) {
 
-    public static final Row NONE = new Row(List.of(), Dots.NONE);
+    public static final Row NONE = new Row(List.of(), DotSet.NONE);
 
     public Row {
         siblings = List.copyOf(siblings);
@@ -27,13 +27,13 @@ public record Row(List<Sibling> siblings, Dots context) {
     }
 
     /** The row of one write, which supersedes what its writer has seen. */
-    public static Row of(Sibling write, Dots seen) {
+    public static Row of(Sibling write, DotSet seen) {
         return new Row(List.of(write), seen.with(write.dot()));
     }
 
     /** Keeps each sibling that both rows have or the other has not seen: the paper's sync. */
     public Row merge(Row other) {
-        Dots shared = dots().within(other.dots());
+        DotSet shared = dots().intersect(other.dots());
         SortedMap<Dot, Sibling> kept = new TreeMap<>();
         for (Sibling theirs : other.siblings) {
             if (!context.covers(theirs.dot())) kept.put(theirs.dot(), theirs);
@@ -46,36 +46,39 @@ public record Row(List<Sibling> siblings, Dots context) {
     }
 
     /** As it is stored by a replica whose clock has this base. */
-    public Row strip(Dots base) {
-        return new Row(siblings, context.beyond(base));
+    public Row strip(DotSet base) {
+        return new Row(siblings, context.runsNotCoveredBy(base));
     }
 
     /** As it is merged, if it was stored by a replica whose clock now has this base. */
-    public Row fill(Dots base) {
-        Dots filled = context.with(base);
+    public Row fill(DotSet base) {
+        DotSet filled = context.with(base);
         for (Sibling sibling : siblings) filled = filled.with(sibling.dot());
         return new Row(siblings, filled);
     }
 
     /** With only some of its siblings. The others count as superseded. */
-    public Row keeping(Predicate<Sibling> stays) {
+    public Row filter(Predicate<Sibling> stays) {
         List<Sibling> kept = new ArrayList<>(siblings);
         return kept.removeIf(stays.negate()) ? new Row(kept, context) : this;
     }
 
     /** The siblings that are no deletes. */
     public List<Sibling> values() {
-        return keeping(sibling -> !sibling.isDelete()).siblings;
+        return filter(sibling -> !sibling.isDelete()).siblings;
     }
 
-    /** Whether a stored row has a tombstone: a delete, or a context without siblings. It is pruned later. */
-    public boolean hasRemains() {
+    /**
+     * Whether a stored row has a tombstone: a delete, or a context without siblings. It is pruned
+     * later.
+     */
+    public boolean hasTombstone() {
         return siblings.isEmpty() ? !context.isEmpty() : values().size() < siblings.size();
     }
 
     /** The dots of the siblings. */
-    public Dots dots() {
-        Dots dots = Dots.NONE;
+    public DotSet dots() {
+        DotSet dots = DotSet.NONE;
         for (Sibling sibling : siblings) dots = dots.with(sibling.dot());
         return dots;
     }

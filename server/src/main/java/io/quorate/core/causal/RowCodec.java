@@ -14,7 +14,7 @@ public final class RowCodec {
 
     private RowCodec() {}
 
-    public static void write(RowWriter to, Dots dots) {
+    public static void write(RowWriter to, DotSet dots) {
         to.list(dots.runs(), run -> to.varint(run.from()).varint(run.to() - run.from()));
     }
 
@@ -28,12 +28,12 @@ public final class RowCodec {
         write(to, row.context());
     }
 
-    public static Dots dots(RowReader from) {
-        return Dots.of(from.list(RUNS_MAX, () -> run(from.varint(), from.varint())));
+    public static DotSet dots(RowReader from) {
+        return DotSet.of(from.list(RUNS_MAX, () -> run(from.varint(), from.varint())));
     }
 
-    private static Dots.Run run(long from, long length) {
-        return new Dots.Run(from, from + length);
+    private static DotSet.Run run(long from, long length) {
+        return new DotSet.Run(from, from + length);
     }
 
     public static Row row(RowReader from) {

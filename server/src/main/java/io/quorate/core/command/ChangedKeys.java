@@ -16,24 +16,24 @@ final class ChangedKeys {
     private final List<Keys.Range> deletedRanges = new ArrayList<>();
 
     /** A key that a path through the transaction changes twice. Adds the keys to these. */
-    Optional<Bytes> twice(Command.Txn txn) {
+    Optional<Bytes> findDuplicate(Command.Txn txn) {
         var success = new ChangedKeys();
-        Optional<Bytes> found = success.twice(txn.success());
+        Optional<Bytes> found = success.findDuplicate(txn.success());
         if (found.isPresent()) return found;
         var failure = new ChangedKeys();
-        found = failure.twice(txn.failure());
+        found = failure.findDuplicate(txn.failure());
         if (found.isPresent()) return found;
-        found = clash(success).or(() -> clash(failure));
+        found = findConflict(success).or(() -> findConflict(failure));
         addAll(success);
         addAll(failure);
         return found;
     }
 
-    private Optional<Bytes> twice(List<Operation> operations) {
+    private Optional<Bytes> findDuplicate(List<Operation> operations) {
         for (Operation operation : operations) {
             Optional<Bytes> found =
                     switch (operation) {
-                        case Command.Txn nested -> twice(nested);
+                        case Command.Txn nested -> findDuplicate(nested);
                         case Command.Put put -> add(of(put));
                         case Command.Delete delete -> add(of(delete));
                         case Query _ -> Optional.empty();
@@ -59,7 +59,7 @@ final class ChangedKeys {
     }
 
     private Optional<Bytes> add(ChangedKeys others) {
-        Optional<Bytes> found = clash(others);
+        Optional<Bytes> found = findConflict(others);
         addAll(others);
         return found;
     }
@@ -71,7 +71,7 @@ final class ChangedKeys {
     }
 
     /** A key that one of the two puts and the other puts or deletes. */
-    private Optional<Bytes> clash(ChangedKeys others) {
+    private Optional<Bytes> findConflict(ChangedKeys others) {
         for (Keys.One key : others.put) {
             if (put.contains(key) || deletes(key)) return Optional.of(key.key());
         }

@@ -10,7 +10,8 @@ package io.quorate.core.command;
  * releases come to the same state while a cluster is upgraded, and a member can go back to its old
  * release until the version is raised.
  *
- * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is notified of it.
+ * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is
+ * notified of it.
  *
  * <p>{@code docs/storage.md} has the table of what each version brought.
  */

@@ -85,10 +85,10 @@ public sealed interface Command {
     }
 
     /** Renews a client's time to live. */
-    record KeepClient(long client) implements Command {}
+    record KeepAliveClient(long client) implements Command {}
 
     /** Removes a client from the table, with all its cached outcomes. */
-    record ForgetClient(long client) implements Command {}
+    record UnregisterClient(long client) implements Command {}
 
     /**
      * A client's change, which takes effect once, even if the log contains it several times.
@@ -111,10 +111,10 @@ public sealed interface Command {
     record GrantLease(long lease, long ttlNanos) implements Command {}
 
     /** Renews a lease: its full time to live starts again. */
-    record KeepLease(long lease) implements Command {}
+    record KeepAliveLease(long lease) implements Command {}
 
     /** Reads a lease's remaining time. */
-    record LookAtLease(long lease) implements Command {}
+    record LeaseTimeToLive(long lease) implements Command {}
 
     /** Ends a lease now. */
     record RevokeLease(long lease) implements Command {}
@@ -130,9 +130,9 @@ public sealed interface Command {
      * Compacts history older than a given time, as far as the state knows its age. To know it, the
      * state records the current revision at each such command.
      *
-     * @param keepNanos the minimum time for which history is kept, in log time; at least 1
+     * @param retentionNanos the minimum time for which history is kept, in log time; at least 1
      */
-    record CompactOlder(long keepNanos) implements Command {}
+    record CompactOlder(long retentionNanos) implements Command {}
 
     /**
      * Creates a keyspace.
@@ -143,7 +143,7 @@ public sealed interface Command {
             implements Command {}
 
     /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
-    record CreateHome(CreateKeyspace keyspace, Route route) implements Command {}
+    record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
     /** Changes a ring in the directory. It has no result, and no effect if it is late. */
     record ChangeRing(GroupId ring, RingChange change) implements Command {}
@@ -165,12 +165,12 @@ public sealed interface Command {
     record Clock(long nanos) implements Command {}
 
     /**
-     * Advances the time of the log like {@link Clock}, and expires due leases, up to the limit of one
-     * entry. Leases that clients hold end first. Exists since cluster version 2.
+     * Advances the time of the log like {@link Clock}, and expires due leases, up to the limit of
+     * one entry. Leases that clients hold end first. Exists since cluster version 2.
      *
      * @param nanos as in {@link Clock}
      */
-    record EndDue(long nanos) implements Command {}
+    record ExpireLeases(long nanos) implements Command {}
 
     /**
      * Raises the {@link ClusterVersion} to one that all members understand.
@@ -186,8 +186,8 @@ public sealed interface Command {
     record CompareDigests(DigestReports reports) implements Command {}
 
     /**
-     * Records whose state the operator keeps. It holds until the divergence ends, and changes nothing
-     * if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
+     * Records whose state the operator keeps. It holds until the divergence ends, and changes
+     * nothing if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
      */
     record KeepState(NodeId member) implements Command {}
 }

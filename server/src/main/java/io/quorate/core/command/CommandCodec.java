@@ -29,13 +29,13 @@ public final class CommandCodec {
     private static final int CLOCK = 16;
 
     private static final int REGISTER_CLIENT = 17;
-    private static final int KEEP_CLIENT = 18;
-    private static final int FORGET_CLIENT = 19;
+    private static final int KEEP_ALIVE_CLIENT = 18;
+    private static final int UNREGISTER_CLIENT = 19;
     private static final int ONCE = 20;
 
     private static final int GRANT_LEASE = 21;
-    private static final int KEEP_LEASE = 22;
-    private static final int LOOK_AT_LEASE = 23;
+    private static final int KEEP_ALIVE_LEASE = 22;
+    private static final int LEASE_TIME_TO_LIVE = 23;
     private static final int REVOKE_LEASE = 24;
 
     private static final int COMPACT = 25;
@@ -44,15 +44,15 @@ public final class CommandCodec {
     private static final int DELETE_KEYSPACE = 27;
     private static final int ALTER_KEYSPACE = 29;
     private static final int RAISE_VERSION = 30;
-    private static final int END_DUE = 31;
-    private static final int CREATE_HOME = 32;
+    private static final int EXPIRE_LEASES = 31;
+    private static final int CREATE_ROUTED_KEYSPACE = 32;
     private static final int CHANGE_RING = 33;
     private static final int SET_ZONES = 34;
     private static final int KEEP_STATE = 40;
 
     private static final int NO_FLAGS = 0;
 
-    /** A flag of any command: {@link Rules#OF_VERSION_2} apply. */
+    /** A flag of any command: {@link ApplyRules#OF_VERSION_2} apply. */
     static final int BY_RULES_OF_VERSION_2 = 128;
 
     private static final int FLAGS_AT = 2;
@@ -80,25 +80,29 @@ public final class CommandCodec {
             case Command.Clock clock -> head(to, CLOCK, NO_FLAGS).varint(clock.nanos());
             case Command.RegisterClient register ->
                     head(to, REGISTER_CLIENT, flags(register.order())).varint(register.ttlNanos());
-            case Command.KeepClient keep -> head(to, KEEP_CLIENT, NO_FLAGS).varint(keep.client());
-            case Command.ForgetClient forget ->
-                    head(to, FORGET_CLIENT, NO_FLAGS).varint(forget.client());
+            case Command.KeepAliveClient keep ->
+                    head(to, KEEP_ALIVE_CLIENT, NO_FLAGS).varint(keep.client());
+            case Command.UnregisterClient forget ->
+                    head(to, UNREGISTER_CLIENT, NO_FLAGS).varint(forget.client());
             case Command.GrantLease grant ->
                     head(to, GRANT_LEASE, NO_FLAGS).varint(grant.lease()).varint(grant.ttlNanos());
-            case Command.KeepLease keep -> head(to, KEEP_LEASE, NO_FLAGS).varint(keep.lease());
-            case Command.LookAtLease look -> head(to, LOOK_AT_LEASE, NO_FLAGS).varint(look.lease());
+            case Command.KeepAliveLease keep ->
+                    head(to, KEEP_ALIVE_LEASE, NO_FLAGS).varint(keep.lease());
+            case Command.LeaseTimeToLive query ->
+                    head(to, LEASE_TIME_TO_LIVE, NO_FLAGS).varint(query.lease());
             case Command.RevokeLease revoke ->
                     head(to, REVOKE_LEASE, NO_FLAGS).varint(revoke.lease());
             case Command.Compact compact -> head(to, COMPACT, NO_FLAGS).varint(compact.revision());
-            case Command.CompactOlder older -> head(to, COMPACT, BY_AGE).varint(older.keepNanos());
+            case Command.CompactOlder older ->
+                    head(to, COMPACT, BY_AGE).varint(older.retentionNanos());
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS, NO_FLAGS));
             case Command.KeepState(NodeId member) ->
                     head(to, KEEP_STATE, NO_FLAGS).sized(Bytes.utf8(member.name()));
             case Command.CreateKeyspace create ->
                     write(head(to, CREATE_KEYSPACE, NO_FLAGS), create);
-            case Command.CreateHome create -> {
-                write(head(to, CREATE_HOME, NO_FLAGS), create.keyspace());
+            case Command.CreateRoutedKeyspace create -> {
+                write(head(to, CREATE_ROUTED_KEYSPACE, NO_FLAGS), create.keyspace());
                 RouteCodec.write(to, create.route());
             }
             case Command.ChangeRing(GroupId ring, RingChange change) ->
@@ -112,7 +116,7 @@ public final class CommandCodec {
             }
             case Command.DeleteKeyspace delete ->
                     head(to, DELETE_KEYSPACE, NO_FLAGS).varint(delete.keyspace());
-            case Command.EndDue due -> head(to, END_DUE, NO_FLAGS).varint(due.nanos());
+            case Command.ExpireLeases due -> head(to, EXPIRE_LEASES, NO_FLAGS).varint(due.nanos());
             case Command.RaiseVersion raise ->
                     head(to, RAISE_VERSION, NO_FLAGS).varint(raise.version());
             case Command.Once once ->
@@ -130,7 +134,7 @@ public final class CommandCodec {
         Keyspace.write(to, create.limits());
     }
 
-    private static Command.CreateKeyspace creation(RowReader reader) {
+    private static Command.CreateKeyspace readCreateKeyspace(RowReader reader) {
         String name = Keyspace.name(reader, reader.sized());
         Keyspace.Replication replication = Keyspace.replication(reader);
         return new Command.CreateKeyspace(name, replication, Keyspace.limits(reader));
@@ -163,23 +167,23 @@ public final class CommandCodec {
                     Command.CompareDigests _,
                     Command.KeepState _,
                     Command.CreateKeyspace _,
-                    Command.CreateHome _,
+                    Command.CreateRoutedKeyspace _,
                     Command.ChangeRing _,
                     Command.SetZones _ ->
                     256;
             case Command.Clock _,
                     Command.RegisterClient _,
-                    Command.KeepClient _,
-                    Command.ForgetClient _,
+                    Command.KeepAliveClient _,
+                    Command.UnregisterClient _,
                     Command.GrantLease _,
-                    Command.KeepLease _,
-                    Command.LookAtLease _,
+                    Command.KeepAliveLease _,
+                    Command.LeaseTimeToLive _,
                     Command.RevokeLease _,
                     Command.Compact _,
                     Command.CompactOlder _,
                     Command.AlterKeyspace _,
                     Command.DeleteKeyspace _,
-                    Command.EndDue _,
+                    Command.ExpireLeases _,
                     Command.RaiseVersion _ ->
                     numbers;
         };
@@ -189,7 +193,7 @@ public final class CommandCodec {
     public static Command decode(Bytes bytes) {
         RowReader reader = new RowReader(bytes, "a command");
         int format = reader.unsignedByte();
-        if (format != FORMAT) throw reader.broken("has the unknown format " + format);
+        if (format != FORMAT) throw reader.malformed("has the unknown format " + format);
         int kind = reader.unsignedByte();
         Command command =
                 kind < CLOCK ? OperationCodec.readWrite(reader, kind) : decode(reader, kind);
@@ -200,7 +204,7 @@ public final class CommandCodec {
     private static Command decode(RowReader reader, int kind) {
         int flags = reader.unsignedByte() & ~BY_RULES_OF_VERSION_2;
         if ((flags & ~flagsOf(kind)) != 0) {
-            throw reader.broken("has the unknown flags " + flags);
+            throw reader.malformed("has the unknown flags " + flags);
         }
         return switch (kind) {
             case CLOCK -> new Command.Clock(reader.varint());
@@ -208,8 +212,8 @@ public final class CommandCodec {
                 var order = flags == UNORDERED ? Command.Order.ANY : Command.Order.BY_SEQUENCE;
                 yield new Command.RegisterClient(reader.varint(), order);
             }
-            case KEEP_CLIENT -> new Command.KeepClient(reader.varint());
-            case FORGET_CLIENT -> new Command.ForgetClient(reader.varint());
+            case KEEP_ALIVE_CLIENT -> new Command.KeepAliveClient(reader.varint());
+            case UNREGISTER_CLIENT -> new Command.UnregisterClient(reader.varint());
             case ONCE -> {
                 long client = reader.varint();
                 long sequence = reader.varint();
@@ -217,8 +221,8 @@ public final class CommandCodec {
                 yield new Command.Once(client, sequence, lowest, reader.sized());
             }
             case GRANT_LEASE -> new Command.GrantLease(reader.varint(), reader.varint());
-            case KEEP_LEASE -> new Command.KeepLease(reader.varint());
-            case LOOK_AT_LEASE -> new Command.LookAtLease(reader.varint());
+            case KEEP_ALIVE_LEASE -> new Command.KeepAliveLease(reader.varint());
+            case LEASE_TIME_TO_LIVE -> new Command.LeaseTimeToLive(reader.varint());
             case REVOKE_LEASE -> new Command.RevokeLease(reader.varint());
             case COMPACT ->
                     flags == BY_AGE
@@ -226,17 +230,19 @@ public final class CommandCodec {
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
             case KEEP_STATE -> new Command.KeepState(DigestReports.node(reader));
-            case CREATE_KEYSPACE -> creation(reader);
-            case CREATE_HOME -> new Command.CreateHome(creation(reader), RouteCodec.read(reader));
+            case CREATE_KEYSPACE -> readCreateKeyspace(reader);
+            case CREATE_ROUTED_KEYSPACE ->
+                    new Command.CreateRoutedKeyspace(
+                            readCreateKeyspace(reader), RouteCodec.read(reader));
             case CHANGE_RING ->
                     new Command.ChangeRing(RouteCodec.group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());
-            case END_DUE -> new Command.EndDue(reader.varint());
+            case EXPIRE_LEASES -> new Command.ExpireLeases(reader.varint());
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
-            default -> throw reader.broken("has the unknown kind " + kind);
+            default -> throw reader.malformed("has the unknown kind " + kind);
         };
     }
 
@@ -267,10 +273,10 @@ public final class CommandCodec {
     }
 
     /** The rules by which an encoded command is applied. */
-    public static Rules rules(Bytes command) {
+    public static ApplyRules rules(Bytes command) {
         return command.size() <= FLAGS_AT || (command.at(FLAGS_AT) & BY_RULES_OF_VERSION_2) == 0
-                ? Rules.OF_VERSION_1
-                : Rules.OF_VERSION_2;
+                ? ApplyRules.OF_VERSION_1
+                : ApplyRules.OF_VERSION_2;
     }
 
     /** Whether there are newer rules for what an encoded command does than those of version 1. */
@@ -295,30 +301,30 @@ public final class CommandCodec {
         if (command.size() <= 2) return false;
         int kind = command.at(1);
         int flags = command.at(FLAGS_AT) & ~BY_RULES_OF_VERSION_2;
-        if (kind < CLOCK) return OperationCodec.isTimed(flags);
+        if (kind < CLOCK) return OperationCodec.hasTtl(flags);
         boolean isToARevision = kind == COMPACT && flags == NO_FLAGS;
-        boolean isOfNobody =
+        boolean isInternal =
                 kind == COMPARE_DIGESTS
                         || kind == RAISE_VERSION
-                        || kind == END_DUE
+                        || kind == EXPIRE_LEASES
                         || kind == KEEP_STATE;
-        return kind > CLOCK && !isToARevision && !isOfNobody;
+        return kind > CLOCK && !isToARevision && !isInternal;
     }
 
     /** The most keys with a time to live that an encoded command may put. */
-    public static int timedPuts(Bytes command) {
+    public static int ttlPuts(Bytes command) {
         if (!dependsOnTime(command)) return 0;
         return switch (decode(command)) {
-            case Command.Once once -> timedPuts(once.change());
-            case Command.Fenced fenced -> OperationCodec.timedPuts(fenced.change());
-            case Command.Change change -> OperationCodec.timedPuts(change);
+            case Command.Once once -> ttlPuts(once.change());
+            case Command.Fenced fenced -> OperationCodec.ttlPuts(fenced.change());
+            case Command.Change change -> OperationCodec.ttlPuts(change);
             case Command _ -> 0;
         };
     }
 
     /**
-     * Whether an encoded command is a {@link Command.CompareDigests}: the digest after it is needed, so a
-     * batch ends with it.
+     * Whether an encoded command is a {@link Command.CompareDigests}: the digest after it is
+     * needed, so a batch ends with it.
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;

@@ -55,10 +55,10 @@ final class CompareCodec {
 
     static Compare read(RowReader from) {
         int target = from.unsignedByte();
-        if (target > FIELDS.size()) throw from.broken("compares the unknown target " + target);
+        if (target > FIELDS.size()) throw from.malformed("compares the unknown target " + target);
         int relation = from.unsignedByte();
         if (relation >= RELATIONS.size()) {
-            throw from.broken("compares by the unknown relation " + relation);
+            throw from.malformed("compares by the unknown relation " + relation);
         }
         Keys keys = readKeys(from);
         Relation by = RELATIONS.get(relation);
@@ -74,7 +74,7 @@ final class CompareCodec {
         return switch (form) {
             case ONE -> KeysCodec.readOne(from);
             case RANGE -> KeysCodec.readRange(from);
-            default -> throw from.broken("compares keys of the unknown form " + form);
+            default -> throw from.malformed("compares keys of the unknown form " + form);
         };
     }
 }

@@ -5,7 +5,7 @@ import io.quorate.core.NodeId;
 import java.util.Optional;
 
 /** One member's report for a corruption check: the digest of its state after an entry. */
-public record DigestReport(NodeId node, Weight weight, Said said) {
+public record DigestReport(NodeId node, Weight weight, Result result) {
 
     /** Whether the member counts in the search for a majority. */
     public enum Weight {
@@ -14,26 +14,26 @@ public record DigestReport(NodeId node, Weight weight, Said said) {
     }
 
     /** The content of a report. */
-    public sealed interface Said {
+    public sealed interface Result {
 
         /** The state has this digest at this revision. */
-        record Comes(long revision, Digest digest) implements Said {}
+        record Computed(long revision, Digest digest) implements Result {}
 
         /**
          * The member has found rows that differ from what it wrote.
          *
-         * @param kept the digest that the member maintained while it applied entries, which its state
-         *     should have; in the log from {@link ClusterVersion} 2 on
+         * @param expected the digest that the member maintained while it applied entries, which its
+         *     state should have; in the log from {@link ClusterVersion} 2 on
          */
-        record Damaged(Optional<Comes> kept) implements Said {
+        record Corrupt(Optional<Computed> expected) implements Result {
 
             /** Corruption without an expected digest. */
-            public Damaged() {
+            public Corrupt() {
                 this(Optional.empty());
             }
         }
 
         /** The member did not report in time. */
-        record Silent() implements Said {}
+        record Missing() implements Result {}
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestReport.Weight;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -23,12 +23,12 @@ public record DigestReports(long index, List<DigestReport> all) {
     /** No reports yet. */
     public static final DigestReports NONE = new DigestReports(0, List.of());
 
-    private static final int SILENT = 0;
-    private static final int DAMAGED = 1;
-    private static final int COMES = 2;
+    private static final int MISSING = 0;
+    private static final int CORRUPT = 1;
+    private static final int COMPUTED = 2;
 
     /** Corrupt, followed by the digest that the state should have. */
-    private static final int DAMAGED_AND_KEPT = 3;
+    private static final int CORRUPT_WITH_EXPECTED = 3;
 
     private static final int LEARNER = 4;
 
@@ -37,36 +37,36 @@ public record DigestReports(long index, List<DigestReport> all) {
         for (DigestReport report : all) {
             int flags = report.weight() == Weight.LEARNER ? LEARNER : 0;
             to.sized(Bytes.utf8(report.node().name()));
-            switch (report.said()) {
-                case Said.Silent _ -> to.unsignedByte(flags | SILENT);
-                case Said.Damaged(Optional<Said.Comes> kept) -> {
-                    if (kept.isEmpty()) to.unsignedByte(flags | DAMAGED);
-                    else write(to.unsignedByte(flags | DAMAGED_AND_KEPT), kept.get());
+            switch (report.result()) {
+                case Result.Missing _ -> to.unsignedByte(flags | MISSING);
+                case Result.Corrupt(Optional<Result.Computed> expected) -> {
+                    if (expected.isEmpty()) to.unsignedByte(flags | CORRUPT);
+                    else write(to.unsignedByte(flags | CORRUPT_WITH_EXPECTED), expected.get());
                 }
-                case Said.Comes comes -> write(to.unsignedByte(flags | COMES), comes);
+                case Result.Computed computed -> write(to.unsignedByte(flags | COMPUTED), computed);
             }
         }
     }
 
-    private static void write(RowWriter to, Said.Comes comes) {
-        to.varint(comes.revision()).raw(comes.digest().encode());
+    private static void write(RowWriter to, Result.Computed computed) {
+        to.varint(computed.revision()).raw(computed.digest().encode());
     }
 
     /**
      * The same reports in the form that releases with only the first {@link ClusterVersion} can
      * read.
      */
-    public DigestReports inTheFirstForm() {
+    public DigestReports inVersion1Format() {
         return new DigestReports(
                 index,
                 all.stream()
                         .map(
                                 report ->
-                                        report.said() instanceof Said.Damaged
+                                        report.result() instanceof Result.Corrupt
                                                 ? new DigestReport(
                                                         report.node(),
                                                         report.weight(),
-                                                        new Said.Damaged())
+                                                        new Result.Corrupt())
                                                 : report)
                         .toList());
     }
@@ -79,28 +79,28 @@ public record DigestReports(long index, List<DigestReport> all) {
             NodeId node = node(from);
             int flags = from.unsignedByte();
             Weight weight = (flags & LEARNER) == 0 ? Weight.VOTER : Weight.LEARNER;
-            all.add(new DigestReport(node, weight, said(from, flags & ~LEARNER)));
+            all.add(new DigestReport(node, weight, readResult(from, flags & ~LEARNER)));
         }
         return new DigestReports(index, all);
     }
 
     static NodeId node(RowReader from) {
         var name = new String(from.sized().toArray(), StandardCharsets.UTF_8);
-        if (!NodeId.isValid(name)) throw from.broken("names the node '" + name + "'");
+        if (!NodeId.isValid(name)) throw from.malformed("names the node '" + name + "'");
         return new NodeId(name);
     }
 
-    private static Said said(RowReader from, int code) {
+    private static Result readResult(RowReader from, int code) {
         return switch (code) {
-            case SILENT -> new Said.Silent();
-            case DAMAGED -> new Said.Damaged();
-            case COMES -> comes(from);
-            case DAMAGED_AND_KEPT -> new Said.Damaged(Optional.of(comes(from)));
-            default -> throw from.broken("has the unknown report " + code);
+            case MISSING -> new Result.Missing();
+            case CORRUPT -> new Result.Corrupt();
+            case COMPUTED -> computed(from);
+            case CORRUPT_WITH_EXPECTED -> new Result.Corrupt(Optional.of(computed(from)));
+            default -> throw from.malformed("has the unknown report " + code);
         };
     }
 
-    private static Said.Comes comes(RowReader from) {
-        return new Said.Comes(from.varint(), Digest.decode(from.take(Digest.BYTES)));
+    private static Result.Computed computed(RowReader from) {
+        return new Result.Computed(from.varint(), Digest.decode(from.take(Digest.BYTES)));
     }
 }

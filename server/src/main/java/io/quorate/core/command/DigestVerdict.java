@@ -1,7 +1,7 @@
 package io.quorate.core.command;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestReport.Weight;
 
 import java.util.LinkedHashMap;
@@ -12,41 +12,42 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The verdict of a corruption check, which follows from all members' digest reports. All replicas reach the same
- * one.
+ * The verdict of a corruption check, which follows from all members' digest reports. All replicas
+ * reach the same one.
  */
 public sealed interface DigestVerdict {
 
     /** No two states are known to differ. */
-    record Alike() implements DigestVerdict {}
+    record Consistent() implements DigestVerdict {}
 
     /**
      * Some states are wrong or corrupt.
      *
      * @param nodes the members with these states
-     * @param majority the members whose states are intact and agree with the majority; empty if
-     *     no majority is known
+     * @param majority the members whose states are intact and agree with the majority; empty if no
+     *     majority is known
      */
-    record Unsound(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
+    record Corrupt(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) implements DigestVerdict {}
 
     /**
      * The states differ, or differed when all members last reported, and no majority agrees on one.
      * So nobody can tell which state is right.
      */
-    record Divided() implements DigestVerdict {}
+    record Diverged() implements DigestVerdict {}
 
     /**
-     * Whether a change of the voters leaves enough healthy states. Most of the new voters must not be
-     * known to have a bad state, because a state can only be replaced by that of a majority. A
-     * change is also allowed if it removes only voters with bad states. While the states have diverged, every change is allowed, because nobody can tell which are bad.
+     * Whether a change of the voters leaves enough healthy states. Most of the new voters must not
+     * be known to have a bad state, because a state can only be replaced by that of a majority. A
+     * change is also allowed if it removes only voters with bad states. While the states have
+     * diverged, every change is allowed, because nobody can tell which are bad.
      *
      * @param now the voters without the change
      * @param next the voters after the change
      */
     default boolean allows(Set<NodeId> now, Set<NodeId> next) {
         return switch (this) {
-            case Alike _, Divided _ -> true;
-            case Unsound(SortedSet<NodeId> bad, _) -> {
+            case Consistent _, Diverged _ -> true;
+            case Corrupt(SortedSet<NodeId> bad, _) -> {
                 long stay = next.stream().filter(bad::contains).count();
                 boolean onlyBadOnesGo =
                         now.stream().allMatch(node -> next.contains(node) || bad.contains(node));
@@ -61,54 +62,55 @@ public sealed interface DigestVerdict {
      * because the member computed it while it applied entries, and not from the corrupt rows. But
      * no member may copy a corrupt state.
      *
-     * <p>A known divergence lasts until a majority is known to agree. Silence of one of the differing
-     * members does not end it.
+     * <p>A known divergence lasts until a majority is known to agree. Silence of one of the
+     * differing members does not end it.
      *
-     * @param wereDivided whether the last verdict was {@link Divided}
+     * @param wereDiverged whether the last verdict was {@link Diverged}
      */
-    static DigestVerdict on(DigestReports reports, boolean wereDivided) {
-        SortedSet<NodeId> damaged = new TreeSet<>();
-        Map<Said, SortedSet<NodeId>> camps = new LinkedHashMap<>();
-        Map<Said, Integer> votes = new LinkedHashMap<>();
+    static DigestVerdict of(DigestReports reports, boolean wereDiverged) {
+        SortedSet<NodeId> selfReported = new TreeSet<>();
+        Map<Result, SortedSet<NodeId>> byResult = new LinkedHashMap<>();
+        Map<Result, Integer> votes = new LinkedHashMap<>();
         int voters = 0;
         for (DigestReport report : reports.all()) {
-            Said said = report.said();
-            if (said instanceof Said.Damaged) damaged.add(report.node());
-            else camps.computeIfAbsent(said, _ -> new TreeSet<>()).add(report.node());
+            Result result = report.result();
+            if (result instanceof Result.Corrupt) selfReported.add(report.node());
+            else byResult.computeIfAbsent(result, _ -> new TreeSet<>()).add(report.node());
             if (report.weight() == Weight.LEARNER) continue;
             voters++;
-            votes.merge(votesFor(said), 1, Integer::sum);
+            votes.merge(votesFor(result), 1, Integer::sum);
         }
-        camps.remove(new Said.Silent());
-        Optional<Said> majority = Optional.empty();
-        for (Said camp : camps.keySet()) {
-            if (2 * votes.getOrDefault(camp, 0) > voters) majority = Optional.of(camp);
+        byResult.remove(new Result.Missing());
+        Optional<Result> majority = Optional.empty();
+        for (Result candidate : byResult.keySet()) {
+            if (2 * votes.getOrDefault(candidate, 0) > voters) majority = Optional.of(candidate);
         }
-        if (majority.isEmpty() && (wereDivided || camps.size() > 1)) return new Divided();
-        if (majority.isEmpty() && !camps.isEmpty() && hasMajority(votes, voters)) {
-            return new Divided();
+        if (majority.isEmpty() && (wereDiverged || byResult.size() > 1)) return new Diverged();
+        if (majority.isEmpty() && !byResult.isEmpty() && hasMajority(votes, voters)) {
+            return new Diverged();
         }
-        SortedSet<NodeId> unsound = new TreeSet<>(damaged);
+        SortedSet<NodeId> corrupt = new TreeSet<>(selfReported);
         if (majority.isPresent()) {
-            SortedSet<NodeId> sound = camps.remove(majority.get());
-            camps.values().forEach(unsound::addAll);
-            return unsound.isEmpty() ? new Alike() : new Unsound(unsound, sound);
+            SortedSet<NodeId> healthy = byResult.remove(majority.get());
+            byResult.values().forEach(corrupt::addAll);
+            return corrupt.isEmpty() ? new Consistent() : new Corrupt(corrupt, healthy);
         }
-        return unsound.isEmpty() ? new Alike() : new Unsound(unsound, new TreeSet<>());
+        return corrupt.isEmpty() ? new Consistent() : new Corrupt(corrupt, new TreeSet<>());
     }
 
-    private static Said votesFor(Said said) {
-        return said instanceof Said.Damaged(Optional<Said.Comes> kept) && kept.isPresent()
-                ? kept.get()
-                : said;
+    private static Result votesFor(Result result) {
+        return result instanceof Result.Corrupt(Optional<Result.Computed> expected)
+                        && expected.isPresent()
+                ? expected.get()
+                : result;
     }
 
     /** Whether most voters should have the same state, even if some of them have corrupt rows. */
-    private static boolean hasMajority(Map<Said, Integer> votes, int voters) {
+    private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()
                 .anyMatch(
                         each ->
-                                each.getKey() instanceof Said.Comes
+                                each.getKey() instanceof Result.Computed
                                         && 2 * each.getValue() > voters);
     }
 }

@@ -84,7 +84,7 @@ public record Keyspace(
 
     private static <T> T known(RowReader from, List<T> all) {
         int code = from.unsignedByte();
-        if (code >= all.size()) throw from.broken("has the unknown code " + code);
+        if (code >= all.size()) throw from.malformed("has the unknown code " + code);
         return all.get(code);
     }
 
@@ -121,7 +121,8 @@ public record Keyspace(
     /** Reads a name from bytes of a row or a command. */
     static String name(RowReader from, Bytes ascii) {
         String name = new String(ascii.toArray(), StandardCharsets.US_ASCII);
-        if (Keyspaces.whyInvalidName(name).isPresent()) throw from.broken("has the name " + name);
+        if (Keyspaces.whyInvalidName(name).isPresent())
+            throw from.malformed("has the name " + name);
         return name;
     }
 }

@@ -55,17 +55,17 @@ public record KeyspaceLimits(long keysMax, long bytesMax, long valueBytesMax) {
     }
 
     /** Whether there is a limit on keys or bytes. */
-    public boolean areOfUsage() {
+    public boolean hasQuota() {
         return keysMax > 0 || bytesMax > 0;
     }
 
     /** Whether a change makes the keyspace grow beyond its limits. */
-    public boolean isOver(Usage before, Usage after) {
-        return isOver(keysMax, before.keys(), after.keys())
-                || isOver(bytesMax, before.bytes(), after.bytes());
+    public boolean isExceeded(Usage before, Usage after) {
+        return isExceeded(keysMax, before.keys(), after.keys())
+                || isExceeded(bytesMax, before.bytes(), after.bytes());
     }
 
-    private static boolean isOver(long max, long before, long after) {
+    private static boolean isExceeded(long max, long before, long after) {
         return max > 0 && after > max && after > before;
     }
 }

@@ -45,9 +45,7 @@ public final class Limits {
     /** How deep transactions may be nested; one that holds none is 1 deep. */
     public static final int TXN_DEPTH_MAX = 4;
 
-    /**
-     * How many keys in ranges one entry may read. Apply depends on it, so it must never change.
-     */
+    /** How many keys in ranges one entry may read. Apply depends on it, so it must never change. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
@@ -57,8 +55,8 @@ public final class Limits {
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     /**
-     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on.
-     * A slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
+     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on. A
+     * slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
      */
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
@@ -99,10 +97,10 @@ public final class Limits {
     public static final int REMOVED_KEYS_MAX = 1_000;
 
     /**
-     * How many due leases and attached keys one entry expires. That takes some tens of milliseconds.
-     * Apply depends on it, so it must never change.
+     * How many due leases and attached keys one entry expires. That takes some tens of
+     * milliseconds. Apply depends on it, so it must never change.
      */
-    public static final int DUE_KEYS_MAX = 2_000;
+    public static final int EXPIRED_KEYS_MAX = 2_000;
 
     /** How many unacknowledged changes a client may have. Their outcomes are cached. */
     public static final int UNANSWERED_MAX = 1_024;
@@ -127,31 +125,32 @@ public final class Limits {
     public static Optional<String> whyInvalid(Command command) {
         return switch (command) {
             case Command.Put put ->
-                    whyInvalid(put.key(), put.value()).or(() -> whyInvalidLife(put));
+                    whyInvalid(put.key(), put.value()).or(() -> whyInvalidLeaseOrTtl(put));
             case Command.Delete delete -> whyInvalid(delete.keys());
             case Command.Txn txn -> TxnLimits.whyInvalid(txn);
             case Command.Fenced fenced ->
                     whyInvalid(fenced.fence()).or(() -> whyInvalid(fenced.change()));
             case Command.Once once -> whyInvalid(once);
             case Command.RegisterClient register -> whyInvalidTtl(register.ttlNanos());
-            case Command.KeepClient keep -> whyInvalidClient(keep.client());
-            case Command.ForgetClient forget -> whyInvalidClient(forget.client());
+            case Command.KeepAliveClient keep -> whyInvalidClient(keep.client());
+            case Command.UnregisterClient unregister -> whyInvalidClient(unregister.client());
             case Command.GrantLease grant ->
-                    whyInvalidOwner(grant.lease()).or(() -> whyInvalidTtl(grant.ttlNanos()));
-            case Command.KeepLease keep -> whyInvalidLease(keep.lease());
-            case Command.LookAtLease look -> whyInvalidLease(look.lease());
+                    whyInvalidClientLease(grant.lease()).or(() -> whyInvalidTtl(grant.ttlNanos()));
+            case Command.KeepAliveLease keep -> whyInvalidLease(keep.lease());
+            case Command.LeaseTimeToLive query -> whyInvalidLease(query.lease());
             case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
             case Command.Compact compact -> whyInvalidRevision(compact.revision());
             case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
             case Command.CreateKeyspace create ->
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
-            case Command.CreateHome create -> whyInvalid(create.keyspace());
+            case Command.CreateRoutedKeyspace create -> whyInvalid(create.keyspace());
             case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
             case Command.DeleteKeyspace delete ->
                     delete.keyspace() == Keyspaces.DEFAULT
                             ? Optional.of("the default keyspace cannot be deleted")
                             : Optional.empty();
-            case Command.Clock _, Command.EndDue _ -> Optional.of("clients cannot set the time");
+            case Command.Clock _, Command.ExpireLeases _ ->
+                    Optional.of("clients cannot set the time");
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");
@@ -185,8 +184,8 @@ public final class Limits {
         return client < 1 ? Optional.of("a client's id is 1 to 2^63 - 1") : Optional.empty();
     }
 
-    private static Optional<String> whyInvalidLife(Command.Put put) {
-        if (put.ttlNanos() == 0) return whyInvalidOwner(put.lease());
+    private static Optional<String> whyInvalidLeaseOrTtl(Command.Put put) {
+        if (put.ttlNanos() == 0) return whyInvalidClientLease(put.lease());
         if (put.lease() != 0) {
             return Optional.of("a key has either a lease or a time to live, not both");
         }
@@ -194,7 +193,7 @@ public final class Limits {
     }
 
     /** Leases with higher ids belong to a single key each, and accept no other. */
-    private static Optional<String> whyInvalidOwner(long lease) {
+    private static Optional<String> whyInvalidClientLease(long lease) {
         return lease < 0 || lease > LEASE_ID_MAX
                 ? Optional.of("the id of a lease that clients use is less than 2^62")
                 : Optional.empty();

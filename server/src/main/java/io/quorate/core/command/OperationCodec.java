@@ -82,7 +82,7 @@ final class OperationCodec {
                             | (put.lease() == 0 ? NO_FLAGS : LEASE)
                             | (put.ttlNanos() == 0 ? NO_FLAGS : TTL);
             case Command.Delete delete -> flags(delete.previous());
-            case Command.Txn txn -> isTimed(txn) ? TTL : NO_FLAGS;
+            case Command.Txn txn -> hasTtl(txn) ? TTL : NO_FLAGS;
             case Query query ->
                     CONTENTS.indexOf(query.content()) | (isSelected(query) ? SELECTED : NO_FLAGS);
         };
@@ -92,22 +92,22 @@ final class OperationCodec {
         return query.order().isSorted() || !query.filter().equals(Selection.Filter.ALL);
     }
 
-    private static boolean isTimed(Command.Txn txn) {
-        return timedPuts(txn) > 0;
+    private static boolean hasTtl(Command.Txn txn) {
+        return ttlPuts(txn) > 0;
     }
 
     /** The most keys with a time to live that an operation may put. */
-    static int timedPuts(Operation operation) {
+    static int ttlPuts(Operation operation) {
         return switch (operation) {
             case Command.Put put -> put.ttlNanos() == 0 ? 0 : 1;
-            case Command.Txn txn -> Math.max(timedPuts(txn.success()), timedPuts(txn.failure()));
+            case Command.Txn txn -> Math.max(ttlPuts(txn.success()), ttlPuts(txn.failure()));
             case Command.Delete _, Query _ -> 0;
         };
     }
 
-    private static int timedPuts(List<Operation> operations) {
+    private static int ttlPuts(List<Operation> operations) {
         int puts = 0;
-        for (Operation operation : operations) puts += timedPuts(operation);
+        for (Operation operation : operations) puts += ttlPuts(operation);
         return puts;
     }
 
@@ -117,7 +117,7 @@ final class OperationCodec {
     }
 
     /** Whether a change with these flags depends on the time of the log. */
-    static boolean isTimed(int flags) {
+    static boolean hasTtl(int flags) {
         return (flags & TTL) != 0;
     }
 
@@ -167,12 +167,12 @@ final class OperationCodec {
     private static Command.Change change(RowReader from, int kind, int flags) {
         return switch (read(from, kind, flags, 0)) {
             case Command.Change change -> change;
-            case Query _ -> throw from.broken("is a read");
+            case Query _ -> throw from.malformed("is a read");
         };
     }
 
     private static Operation read(RowReader from, int kind, int flags, int depth) {
-        if (depth > DEPTH_MAX) throw from.broken("is nested too deep");
+        if (depth > DEPTH_MAX) throw from.malformed("is nested too deep");
         return switch (kind) {
             case PUT -> put(from, flags);
             case DELETE -> new Command.Delete(KeysCodec.readOne(from), previous(from, flags));
@@ -181,21 +181,21 @@ final class OperationCodec {
             case TXN -> {
                 if ((flags & ~TTL) != NO_FLAGS) throw unknownFlags(from, flags);
                 Command.Txn txn = txn(from, depth);
-                if (isTimed(txn) != isTimed(flags)) throw unknownFlags(from, flags);
+                if (hasTtl(txn) != hasTtl(flags)) throw unknownFlags(from, flags);
                 yield txn;
             }
             case READ -> query(from, flags, KeysCodec::readOne);
             case READ_RANGE -> query(from, flags, KeysCodec::readRange);
-            default -> throw from.broken("has the unknown kind " + kind);
+            default -> throw from.malformed("has the unknown kind " + kind);
         };
     }
 
     private static Command.Put put(RowReader from, int flags) {
         Previous previous = previous(from, flags & ~(LEASE | TTL));
         long lease = (flags & LEASE) == 0 ? 0 : from.varint();
-        if ((flags & LEASE) != 0 && lease == 0) throw from.broken("names the lease 0");
-        long ttl = isTimed(flags) ? from.varint() : 0;
-        if (isTimed(flags) && ttl == 0) throw from.broken("lives no time");
+        if ((flags & LEASE) != 0 && lease == 0) throw from.malformed("names the lease 0");
+        long ttl = hasTtl(flags) ? from.varint() : 0;
+        if (hasTtl(flags) && ttl == 0) throw from.malformed("lives no time");
         int keyspace = from.intVarint();
         Bytes key = from.sized();
         return new Command.Put(keyspace, key, from.sized(), lease, ttl, previous);
@@ -245,6 +245,6 @@ final class OperationCodec {
     }
 
     private static InvariantViolation unknownFlags(RowReader from, int flags) {
-        return from.broken("has the unknown flags " + flags);
+        return from.malformed("has the unknown flags " + flags);
     }
 }

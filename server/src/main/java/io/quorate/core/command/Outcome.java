@@ -91,7 +91,7 @@ public sealed interface Outcome {
     record OfKeyspace(long revision, Keyspace keyspace) implements Outcome {}
 
     /** The state machine refused the command, which changed nothing. */
-    record Refused(Objection objection) implements Outcome {}
+    record Refused(Rejection rejection) implements Outcome {}
 
     /** The entry has no result. */
     record Nothing() implements Outcome {}

@@ -18,7 +18,7 @@ public final class OutcomeCodec {
     private static final int TXN_FAILURE = 5;
     private static final int TOO_MANY_KEYS = 6;
     private static final int TOO_MANY_BYTES = 7;
-    private static final int NOT_KEPT = 8;
+    private static final int NOT_CACHED = 8;
     private static final int UNKNOWN_LEASE = 9;
     private static final int STALE_FENCE = 10;
     private static final int TOO_MANY_LEASES = 11;
@@ -56,7 +56,7 @@ public final class OutcomeCodec {
                 to.varint(txn.results().size());
                 for (Outcome result : txn.results()) write(to, result);
             }
-            case Outcome.Refused refused -> write(to, refused.objection());
+            case Outcome.Refused refused -> write(to, refused.rejection());
             case Outcome.Registered _,
                     Outcome.Leased _,
                     Outcome.Compacted _,
@@ -66,39 +66,39 @@ public final class OutcomeCodec {
         }
     }
 
-    private static void write(RowWriter to, Objection objection) {
-        switch (objection) {
-            case Objection.TooManyKeys keys -> to.unsignedByte(TOO_MANY_KEYS).varint(keys.max());
-            case Objection.TooManyBytes bytes ->
+    private static void write(RowWriter to, Rejection rejection) {
+        switch (rejection) {
+            case Rejection.TooManyKeys keys -> to.unsignedByte(TOO_MANY_KEYS).varint(keys.max());
+            case Rejection.TooManyBytes bytes ->
                     to.unsignedByte(TOO_MANY_BYTES).varint(bytes.max());
-            case Objection.AnswerNotKept _ -> to.unsignedByte(NOT_KEPT);
-            case Objection.UnknownLease unknown ->
+            case Rejection.ResponseNotCached _ -> to.unsignedByte(NOT_CACHED);
+            case Rejection.UnknownLease unknown ->
                     to.unsignedByte(UNKNOWN_LEASE).varint(unknown.lease());
-            case Objection.StaleFence stale ->
-                    to.unsignedByte(STALE_FENCE).varint(stale.asked()).varint(stale.found());
-            case Objection.TooManyLeases leases ->
+            case Rejection.StaleFence stale ->
+                    to.unsignedByte(STALE_FENCE).varint(stale.expected()).varint(stale.found());
+            case Rejection.TooManyLeases leases ->
                     to.unsignedByte(TOO_MANY_LEASES).varint(leases.max());
-            case Objection.UnknownKeyspace unknown ->
+            case Rejection.UnknownKeyspace unknown ->
                     to.unsignedByte(UNKNOWN_KEYSPACE).varint(unknown.keyspace());
-            case Objection.KeyspaceFull full -> {
+            case Rejection.KeyspaceFull full -> {
                 to.unsignedByte(KEYSPACE_FULL).sized(Bytes.utf8(full.name()));
                 Keyspace.write(to, full.limits());
             }
-            case Objection.ValueTooLarge value ->
+            case Rejection.ValueTooLarge value ->
                     to.unsignedByte(VALUE_TOO_LARGE).varint(value.max());
-            case Objection.Compacted _,
-                    Objection.FutureRevision _,
-                    Objection.KeyspaceExists _,
-                    Objection.TooManyKeyspaces _,
-                    Objection.TooManyGroups _,
-                    Objection.LeaseExists _,
-                    Objection.UnknownClient _,
-                    Objection.SequenceSkipped _,
-                    Objection.OtherChange _,
-                    Objection.AlreadyAnswered _,
-                    Objection.TooManyUnanswered _,
-                    Objection.TooManyClients _ ->
-                    throw unexpected(objection);
+            case Rejection.Compacted _,
+                    Rejection.FutureRevision _,
+                    Rejection.KeyspaceExists _,
+                    Rejection.TooManyKeyspaces _,
+                    Rejection.TooManyGroups _,
+                    Rejection.LeaseExists _,
+                    Rejection.UnknownClient _,
+                    Rejection.SequenceSkipped _,
+                    Rejection.SequenceReused _,
+                    Rejection.AlreadyAcknowledged _,
+                    Rejection.TooManyUnacknowledged _,
+                    Rejection.TooManyClients _ ->
+                    throw unexpected(rejection);
         }
     }
 
@@ -146,24 +146,24 @@ public final class OutcomeCodec {
             }
             case TXN_SUCCESS -> txn(from, Outcome.Branch.SUCCESS);
             case TXN_FAILURE -> txn(from, Outcome.Branch.FAILURE);
-            case TOO_MANY_KEYS -> new Outcome.Refused(new Objection.TooManyKeys(from.intVarint()));
+            case TOO_MANY_KEYS -> new Outcome.Refused(new Rejection.TooManyKeys(from.intVarint()));
             case TOO_MANY_BYTES ->
-                    new Outcome.Refused(new Objection.TooManyBytes(from.intVarint()));
-            case UNKNOWN_LEASE -> new Outcome.Refused(new Objection.UnknownLease(from.varint()));
+                    new Outcome.Refused(new Rejection.TooManyBytes(from.intVarint()));
+            case UNKNOWN_LEASE -> new Outcome.Refused(new Rejection.UnknownLease(from.varint()));
             case TOO_MANY_LEASES ->
-                    new Outcome.Refused(new Objection.TooManyLeases(from.intVarint()));
+                    new Outcome.Refused(new Rejection.TooManyLeases(from.intVarint()));
             case STALE_FENCE ->
-                    new Outcome.Refused(new Objection.StaleFence(from.varint(), from.varint()));
+                    new Outcome.Refused(new Rejection.StaleFence(from.varint(), from.varint()));
             case UNKNOWN_KEYSPACE ->
-                    new Outcome.Refused(new Objection.UnknownKeyspace(from.intVarint()));
+                    new Outcome.Refused(new Rejection.UnknownKeyspace(from.intVarint()));
             case KEYSPACE_FULL -> {
                 String name = Keyspace.name(from, from.sized());
                 KeyspaceLimits limits = Keyspace.limits(from);
-                yield new Outcome.Refused(new Objection.KeyspaceFull(name, limits));
+                yield new Outcome.Refused(new Rejection.KeyspaceFull(name, limits));
             }
-            case VALUE_TOO_LARGE -> new Outcome.Refused(new Objection.ValueTooLarge(from.varint()));
-            case NOT_KEPT -> new Outcome.Refused(new Objection.AnswerNotKept());
-            default -> throw from.broken("is of the unknown kind " + kind);
+            case VALUE_TOO_LARGE -> new Outcome.Refused(new Rejection.ValueTooLarge(from.varint()));
+            case NOT_CACHED -> new Outcome.Refused(new Rejection.ResponseNotCached());
+            default -> throw from.malformed("is of the unknown kind " + kind);
         };
     }
 
@@ -177,7 +177,7 @@ public final class OutcomeCodec {
 
     private static boolean flag(RowReader from) {
         int flag = from.unsignedByte();
-        if (flag > 1) throw from.broken("has the flag " + flag);
+        if (flag > 1) throw from.malformed("has the flag " + flag);
         return flag == 1;
     }
 

@@ -35,19 +35,19 @@ public final class RouteCodec {
         return switch (kind) {
             case IN_GROUP -> new Route.InGroup(engine(from), MembersCodec.decode(from.sized()));
             case ON_RING -> new Route.OnRing(RingCodec.ring(from));
-            default -> throw from.broken("has the unknown route " + kind);
+            default -> throw from.malformed("has the unknown route " + kind);
         };
     }
 
     private static EngineKind engine(RowReader from) {
         String word = new String(from.sized().toArray(), StandardCharsets.US_ASCII);
         return EngineKind.named(word)
-                .orElseThrow(() -> from.broken("has the unknown engine " + word));
+                .orElseThrow(() -> from.malformed("has the unknown engine " + word));
     }
 
     static GroupId group(RowReader from) {
         int number = from.intVarint();
-        if (number == 0) throw from.broken("names the group 0");
+        if (number == 0) throw from.malformed("names the group 0");
         return new GroupId(number);
     }
 }

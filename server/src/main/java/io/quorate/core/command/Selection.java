@@ -9,12 +9,12 @@ import java.util.function.BooleanSupplier;
  * @param filter selects keys by their revisions
  * @param order the order of the keys
  * @param limit the greatest number of keys; a sort need not keep more
- * @param kept which parts of a key a sort keeps
+ * @param retained which parts of a key a sort keeps
  * @param isWanted checked from time to time, so that a long search ends when no caller waits any
  *     more
  */
 public record Selection(
-        Filter filter, Order order, long limit, Kept kept, BooleanSupplier isWanted) {
+        Filter filter, Order order, long limit, Retained retained, BooleanSupplier isWanted) {
 
     /** Bounds on a key's revisions, all inclusive. */
     public record Filter(
@@ -77,7 +77,7 @@ public record Selection(
     }
 
     /** Which parts of a key a sort keeps. */
-    public enum Kept {
+    public enum Retained {
         WHOLE,
         /** Everything except the value. */
         WITHOUT_VALUE

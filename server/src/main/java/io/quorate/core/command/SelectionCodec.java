@@ -40,10 +40,10 @@ final class SelectionCodec {
 
     static Order readOrder(RowReader from) {
         int by = from.unsignedByte();
-        if (by >= SORTS.size()) throw from.broken("has the unknown sort " + by);
+        if (by >= SORTS.size()) throw from.malformed("has the unknown sort " + by);
         int direction = from.unsignedByte();
         if (direction >= DIRECTIONS.size()) {
-            throw from.broken("has the unknown direction " + direction);
+            throw from.malformed("has the unknown direction " + direction);
         }
         return new Order(SORTS.get(by), DIRECTIONS.get(direction));
     }

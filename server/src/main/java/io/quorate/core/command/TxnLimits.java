@@ -19,11 +19,12 @@ final class TxnLimits {
 
     /** Why a transaction must not be proposed, in words for the caller; empty if it may be. */
     static Optional<String> whyInvalid(Command.Txn txn) {
-        Optional<String> objection = new TxnLimits().whyInvalid(txn, 1);
-        if (objection.isPresent()) return objection;
-        Optional<Bytes> twice = new ChangedKeys().twice(txn);
-        if (twice.isPresent()) {
-            return Optional.of("the transaction changes a key twice: " + words(twice.get()));
+        Optional<String> error = new TxnLimits().whyInvalid(txn, 1);
+        if (error.isPresent()) return error;
+        Optional<Bytes> duplicate = new ChangedKeys().findDuplicate(txn);
+        if (duplicate.isPresent()) {
+            return Optional.of(
+                    "the transaction changes a key twice: " + printable(duplicate.get()));
         }
         int bytes = CommandCodec.encode(txn).size();
         if (bytes > Limits.CHANGE_BYTES_MAX) {
@@ -37,7 +38,7 @@ final class TxnLimits {
     }
 
     /** A key as somebody has typed it if it is printable, or else in hexadecimal. */
-    private static String words(Bytes key) {
+    private static String printable(Bytes key) {
         String text = new String(key.toArray(), StandardCharsets.UTF_8);
         if (!text.matches("[^\\p{C}\\p{Zl}\\p{Zp}\\x{FFFD}]+")) return key.toString();
         return "'" + text.replaceFirst("^(.{64}).+", "$1...") + "'";
@@ -48,14 +49,14 @@ final class TxnLimits {
             return Optional.of(
                     "transactions are nested more than " + Limits.TXN_DEPTH_MAX + " deep");
         }
-        Optional<String> objection =
+        Optional<String> error =
                 tooLong("conditions", txn.compares())
                         .or(() -> tooLong("operations", txn.success()))
                         .or(() -> tooLong("operations", txn.failure()));
-        if (objection.isPresent()) return objection;
+        if (error.isPresent()) return error;
         for (Compare compare : txn.compares()) {
-            objection = whyInvalid(compare);
-            if (objection.isPresent()) return objection;
+            error = whyInvalid(compare);
+            if (error.isPresent()) return error;
         }
         return whyInvalid(txn.success(), depth).or(() -> whyInvalid(txn.failure(), depth));
     }
@@ -97,13 +98,13 @@ final class TxnLimits {
 
     private Optional<String> whyInvalid(List<Operation> operations, int depth) {
         for (Operation operation : operations) {
-            Optional<String> objection =
+            Optional<String> error =
                     switch (operation) {
                         case Command.Txn nested -> whyInvalid(nested, depth + 1);
                         case Command command -> Limits.whyInvalid(command);
                         case Query query -> whyInvalid(query);
                     };
-            if (objection.isPresent()) return objection;
+            if (error.isPresent()) return error;
         }
         return Optional.empty();
     }

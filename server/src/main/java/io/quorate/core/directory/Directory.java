@@ -19,14 +19,17 @@ import java.util.stream.Stream;
 /**
  * The locations of all keyspaces that do not live in group 1, and the zones of the members.
  *
- * @param edition grows with each change, so that a node can tell the newer of two directories
+ * @param version grows with each change, so that a node can tell the newer of two directories
  * @param last the highest number that a group has ever got
- * @param homes ascending by group
+ * @param locations ascending by group
  */
-public record Directory(long edition, GroupId last, List<Home> homes, Zones zones) {
+public record Directory(long version, GroupId last, List<KeyspaceLocation> locations, Zones zones) {
 
-    /** The greatest number of locations. A node with its default memory and file descriptors can hold so many. */
-    public static final int HOMES_MAX = 100;
+    /**
+     * The greatest number of locations. A node with its default memory and file descriptors can
+     * hold so many.
+     */
+    public static final int LOCATIONS_MAX = 100;
 
     /**
      * A restored cluster skips so many numbers, which the old one may have given after the backup.
@@ -37,17 +40,19 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
     public static final Directory EMPTY = new Directory(0, GroupId.FIRST, List.of(), Zones.NONE);
 
     public Directory {
-        homes = List.copyOf(homes);
+        locations = List.copyOf(locations);
     }
 
     /** The location with this number. */
-    public Optional<Home> find(GroupId group) {
-        return homes.stream().filter(home -> home.group().equals(group)).findAny();
+    public Optional<KeyspaceLocation> find(GroupId group) {
+        return locations.stream().filter(location -> location.group().equals(group)).findAny();
     }
 
     /** The location of the keyspace with this name. */
-    public Optional<Home> named(String name) {
-        return homes.stream().filter(home -> home.keyspace().name().equals(name)).findAny();
+    public Optional<KeyspaceLocation> named(String name) {
+        return locations.stream()
+                .filter(location -> location.keyspace().name().equals(name))
+                .findAny();
     }
 
     /** Whether a group has existed, and never will again. */
@@ -57,58 +62,69 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
 
     /** Whether there is no capacity for another location. */
     public boolean isFull() {
-        return homes.size() >= HOMES_MAX || last.value() == Integer.MAX_VALUE;
+        return locations.size() >= LOCATIONS_MAX || last.value() == Integer.MAX_VALUE;
     }
 
     /** With one more location, which gets the next number. */
     public Directory with(Keyspace keyspace, Route route) {
-        var home = new Home(new GroupId(last.value() + 1), keyspace, route);
+        var location = new KeyspaceLocation(new GroupId(last.value() + 1), keyspace, route);
         return new Directory(
-                edition + 1,
-                home.group(),
-                Stream.concat(homes.stream(), Stream.of(home)).toList(),
+                version + 1,
+                location.group(),
+                Stream.concat(locations.stream(), Stream.of(location)).toList(),
                 zones);
     }
 
     /** Without the location of a keyspace; this directory if it has none. */
     public Directory without(int keyspace) {
-        List<Home> left = homes.stream().filter(home -> home.keyspace().id() != keyspace).toList();
-        return left.size() == homes.size() ? this : new Directory(edition + 1, last, left, zones);
+        List<KeyspaceLocation> left =
+                locations.stream()
+                        .filter(location -> location.keyspace().id() != keyspace)
+                        .toList();
+        return left.size() == locations.size()
+                ? this
+                : new Directory(version + 1, last, left, zones);
     }
 
     /** After the change of a ring; this directory if that has no effect. */
-    public Directory after(Command.ChangeRing asked, Members cluster) {
-        List<Home> next = new ArrayList<>(homes);
+    public Directory after(Command.ChangeRing command, Members cluster) {
+        List<KeyspaceLocation> next = new ArrayList<>(locations);
         next.replaceAll(
-                home ->
-                        home.group().equals(asked.ring())
-                                ? home.after(asked.change(), cluster.voters(), zones)
-                                : home);
-        return next.equals(homes) ? this : new Directory(edition + 1, last, next, zones);
+                location ->
+                        location.group().equals(command.ring())
+                                ? location.after(command.change(), cluster.voters(), zones)
+                                : location);
+        return next.equals(locations) ? this : new Directory(version + 1, last, next, zones);
     }
 
     /** With other zones. They move no keyspace. */
-    public Directory in(Zones others) {
-        return others.equals(zones) ? this : new Directory(edition + 1, last, homes, others);
+    public Directory withZones(Zones others) {
+        return others.equals(zones) ? this : new Directory(version + 1, last, locations, others);
     }
 
-    /** The directory of a restored cluster. Ids that come back keep their zones until they report new ones. */
+    /**
+     * The directory of a restored cluster. Ids that come back keep their zones until they report
+     * new ones.
+     */
     public Directory restored() {
         var unused =
                 new GroupId(
                         Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
         return new Directory(
-                edition + 1, unused, homes.stream().map(Home::restored).toList(), zones);
+                version + 1,
+                unused,
+                locations.stream().map(KeyspaceLocation::restored).toList(),
+                zones);
     }
 
     /** Equal directories have equal bytes. */
     public Bytes encode() {
-        var to = new RowWriter(256).varint(edition).varint(last.value()).varint(homes.size());
-        for (Home home : homes) {
-            to.varint(home.group().value())
-                    .varint(home.keyspace().id())
-                    .sized(home.keyspace().encode());
-            RouteCodec.write(to, home.route());
+        var to = new RowWriter(256).varint(version).varint(last.value()).varint(locations.size());
+        for (KeyspaceLocation location : locations) {
+            to.varint(location.group().value())
+                    .varint(location.keyspace().id())
+                    .sized(location.keyspace().encode());
+            RouteCodec.write(to, location.route());
         }
         if (!zones.equals(Zones.NONE)) zones.write(to);
         return to.done();
@@ -117,16 +133,16 @@ public record Directory(long edition, GroupId last, List<Home> homes, Zones zone
     /** Decodes bytes whose checksum was already checked. */
     public static Directory decode(Bytes row) {
         var from = new RowReader(row, "the directory");
-        long edition = from.varint();
+        long version = from.varint();
         var last = new GroupId(from.intVarint());
-        List<Home> homes = new ArrayList<>();
+        List<KeyspaceLocation> locations = new ArrayList<>();
         for (int left = from.intVarint(); left > 0; left--) {
             var group = new GroupId(from.intVarint());
             Keyspace keyspace = Keyspace.decode(from.intVarint(), from.sized());
-            homes.add(new Home(group, keyspace, RouteCodec.read(from)));
+            locations.add(new KeyspaceLocation(group, keyspace, RouteCodec.read(from)));
         }
         Zones zones = from.isAtEnd() ? Zones.NONE : Zones.read(from);
         from.end();
-        return new Directory(edition, last, homes, zones);
+        return new Directory(version, last, locations, zones);
     }
 }

@@ -1,13 +1,13 @@
 package io.quorate.core.directory;
 
-import static io.quorate.core.directory.Impact.among;
-import static io.quorate.core.directory.Impact.remark;
-import static io.quorate.core.directory.Impact.without;
+import static io.quorate.core.directory.AvailabilityImpact.among;
+import static io.quorate.core.directory.AvailabilityImpact.remark;
+import static io.quorate.core.directory.AvailabilityImpact.without;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.vote.Quorums;
 
 import java.util.Collection;
@@ -19,8 +19,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether a consensus group keeps its quorum through a stop or a membership change. The measure is a quorum for an election, which is
- * never smaller than one for a write: a group that cannot elect ends with its leader.
+ * Decides whether a consensus group keeps its quorum through a stop or a membership change. The
+ * measure is a quorum for an election, which is never smaller than one for a write: a group that
+ * cannot elect ends with its leader.
  *
  * @param voters at least one
  * @param jointVoters the second set of voters while two decide together, else empty
@@ -37,12 +38,15 @@ public record GroupAvailability(
         SortedSet<NodeId> caughtUp) {
 
     /** Safe if the group keeps its quorums without some nodes. */
-    public Impact ofStop(Set<NodeId> stopped) {
-        if (Collections.disjoint(allVoters(), stopped)) return Impact.safe("is not concerned");
+    public AvailabilityImpact ofStop(Set<NodeId> stopped) {
+        if (Collections.disjoint(allVoters(), stopped))
+            return AvailabilityImpact.safe("is not concerned");
         SortedSet<NodeId> left = without(caughtUp, stopped);
         Optional<String> shortage = shortage(left);
-        if (shortage.isPresent()) return Impact.unsafe(shortage.get());
-        return hasLeader ? Impact.safe(count(voters, left)) : Impact.unsafe("has no leader yet");
+        if (shortage.isPresent()) return AvailabilityImpact.unsafe(shortage.get());
+        return hasLeader
+                ? AvailabilityImpact.safe(count(voters, left))
+                : AvailabilityImpact.unsafe("has no leader yet");
     }
 
     /**
@@ -51,20 +55,21 @@ public record GroupAvailability(
      *
      * @param cluster group 1's members before the change
      */
-    public Impact ofChange(Members cluster, Target target) {
+    public AvailabilityImpact ofChange(Members cluster, TargetMembership target) {
         SortedSet<NodeId> next = new TreeSet<>(target.voters().keySet());
         SortedSet<NodeId> removed = among(without(cluster.ids(), target.ids()), allVoters());
         if (!hasLeader && shortage(up).isPresent()) {
-            return new Impact(removed.isEmpty(), "cannot follow, because it " + noElection());
+            return new AvailabilityImpact(
+                    removed.isEmpty(), "cannot follow, because it " + noElection());
         }
         // Nobody gets a vote before it has caught up.
         SortedSet<NodeId> ready = without(next, cluster.voters());
         ready.addAll(without(up, allVoters()));
         ready.addAll(caughtUp);
         Optional<String> shortage = shortage(next, ready);
-        if (shortage.isEmpty()) return Impact.safe(count(next, ready));
+        if (shortage.isEmpty()) return AvailabilityImpact.safe(count(next, ready));
         boolean isNoWorse = shortage(caughtUp).isPresent() && among(removed, up).isEmpty();
-        return new Impact(isNoWorse, shortage.get());
+        return new AvailabilityImpact(isNoWorse, shortage.get());
     }
 
     /** Why the group may not have reached the cluster's members yet. */
@@ -77,7 +82,7 @@ public record GroupAvailability(
                                 newcomers.isEmpty()
                                         ? "is changing its members"
                                         : "waits for "
-                                                + Impact.names(newcomers)
+                                                + AvailabilityImpact.names(newcomers)
                                                 + " to catch up"
                                                 + remark("down", without(newcomers, up)));
     }

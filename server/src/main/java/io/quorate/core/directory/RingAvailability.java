@@ -1,15 +1,15 @@
 package io.quorate.core.directory;
 
-import static io.quorate.core.directory.Impact.among;
-import static io.quorate.core.directory.Impact.names;
-import static io.quorate.core.directory.Impact.remark;
-import static io.quorate.core.directory.Impact.without;
+import static io.quorate.core.directory.AvailabilityImpact.among;
+import static io.quorate.core.directory.AvailabilityImpact.names;
+import static io.quorate.core.directory.AvailabilityImpact.remark;
+import static io.quorate.core.directory.AvailabilityImpact.without;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.Zones;
 
 import java.util.Collections;
@@ -18,23 +18,28 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether a ring stays available through a stop or a membership change. The measure is the keyspace's own R and W.
+ * Decides whether a ring stays available through a stop or a membership change. The measure is the
+ * keyspace's own R and W.
  *
  * @param up the nodes that respond, and whose disks take writes
  * @param serving those of them that count toward R and W
  */
 public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId> serving) {
 
-    /** Safe if R and W replicas serve without some nodes, and none of those still transfers its keys. */
-    public Impact ofStop(Set<NodeId> stopped) {
-        if (Collections.disjoint(ring.holders(), stopped)) return Impact.safe("is not concerned");
+    /**
+     * Safe if R and W replicas serve without some nodes, and none of those still transfers its
+     * keys.
+     */
+    public AvailabilityImpact ofStop(Set<NodeId> stopped) {
+        if (Collections.disjoint(ring.holders(), stopped))
+            return AvailabilityImpact.safe("is not concerned");
         SortedSet<NodeId> leavers = among(among(ring.at(Ring.Stage.LEAVING), stopped), up);
         if (!leavers.isEmpty())
-            return Impact.unsafe("still takes keys over from " + names(leavers));
+            return AvailabilityImpact.unsafe("still takes keys over from " + names(leavers));
         int left = without(among(ring.replicas(), serving), stopped).size();
-        if (left >= needed()) return Impact.safe(count(left));
+        if (left >= needed()) return AvailabilityImpact.safe(count(left));
         SortedSet<NodeId> others = without(ring.replicas(), stopped);
-        return Impact.unsafe(
+        return AvailabilityImpact.unsafe(
                 count(left)
                         + remark("down or unable to write", without(others, up))
                         + remark("joining", without(among(others, up), serving)));
@@ -47,7 +52,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      *
      * @param cluster group 1's members before the change
      */
-    public Impact ofChange(Members cluster, Target target, Zones zones) {
+    public AvailabilityImpact ofChange(Members cluster, TargetMembership target, Zones zones) {
         Set<NodeId> voters = target.voters().keySet();
         // Nobody becomes a voter before it has caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
@@ -58,11 +63,12 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         String loss = remark("it loses the writes that only these have", lost);
         // W=1 promises nothing once a disk is lost, so its owner is warned and not refused.
         boolean keepsWrites = lost.isEmpty() || ring.settings().w() == 1;
-        if (after >= needed()) return new Impact(keepsWrites, count(after) + pause(next) + loss);
+        if (after >= needed())
+            return new AvailabilityImpact(keepsWrites, count(after) + pause(next) + loss);
         Ring unchanged = ring.after(new RingChange.Follow(), cluster.nextVoters(), zones);
         SortedSet<NodeId> absent = without(next.holders(), present);
         boolean hasNewcomers = !serving.containsAll(among(next.replicas(), present));
-        return new Impact(
+        return new AvailabilityImpact(
                 keepsWrites && after >= servingInTheEnd(unchanged, present),
                 count(after)
                         + remark(hasNewcomers ? "no replica can join without" : "down", absent)
@@ -85,8 +91,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * A serving replica gives up on leaving replicas that do not respond. Copies that went with earlier removals count too,
-     * until their successors have joined.
+     * A serving replica gives up on leaving replicas that do not respond. Copies that went with
+     * earlier removals count too, until their successors have joined.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

@@ -21,7 +21,7 @@ public sealed interface Effect {
      *
      * @param ticket grows by one with each persist; {@link Input.Persisted} returns it
      */
-    record Persist(long ticket, List<Durable> records) implements Effect {}
+    record Persist(long ticket, List<JournalRecord> records) implements Effect {}
 
     /**
      * Apply these entries to the state machine. They are committed, durable on this node,

@@ -11,8 +11,9 @@ import io.quorate.core.Machine;
  *   <li>it sends {@link Input.Persisted} in the order of tickets, and only for durable records;
  *   <li>it sends one {@link Input.TurnEnds} after each turn's inputs;
  *   <li>it responds to every {@link Effect.Apply} with {@link Input.Applied}, unless {@link
- *       Input.SnapshotInstalled} or {@link Input.StateGivenUp} comes first;
- *   <li>it eventually responds to every {@link Effect.SendSnapshot} with {@link Input.SnapshotEnded};
+ *       Input.SnapshotInstalled} or {@link Input.StateDiscarded} comes first;
+ *   <li>it eventually responds to every {@link Effect.SendSnapshot} with {@link
+ *       Input.SnapshotEnded};
  *   <li>it sends {@link Input.Tick} in its first turn, and in every turn for which {@link
  *       #wakeNanos} has come;
  *   <li>it never uses the number of a read or of a request twice in one process.
@@ -37,7 +38,7 @@ public interface Engine extends Machine<Input, Effect> {
     long wakeNanos();
 
     /** A live view of the engine, which reflects every later step. */
-    Bearings bearings();
+    EngineView view();
 
     /** What the engine knows now, as a copy that any thread may read. Each call makes a new one. */
     EngineStatus status();

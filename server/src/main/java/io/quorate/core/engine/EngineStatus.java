@@ -32,7 +32,7 @@ public record EngineStatus(
         Members members,
         long membersIndex,
         OpenSlots openSlots)
-        implements Bearings {
+        implements EngineView {
 
     /** The status of an engine whose log grows in order, and ends in its current term. */
     public EngineStatus(

@@ -23,17 +23,17 @@ public sealed interface Event {
     record MembersChanged(long index, Members members) implements Event {}
 
     /** The leader began a leadership transfer. */
-    record HandOverBegan(long round, NodeId to) implements Event {}
+    record TransferBegan(long round, NodeId to) implements Event {}
 
     /** The leadership transfer did not complete in time, so the old leader continues to lead. */
-    record HandOverFailed(long round, NodeId to) implements Event {}
+    record TransferFailed(long round, NodeId to) implements Event {}
 
     /** A member says that this node was removed; it will not ask for votes any more. */
     record Removed(NodeId by) implements Event {}
 
     /**
      * This node's journal lost records. It enters a term in which it has promised nothing, and
-     * takes no part in elections until it is {@link Mended}.
+     * takes no part in elections until it is {@link Repaired}.
      *
      * @param last the last entry that its log still has
      */
@@ -44,7 +44,7 @@ public sealed interface Event {
      *
      * @param last where its log ends
      */
-    record Mended(LogId last) implements Event {}
+    record Repaired(LogId last) implements Event {}
 
     /** This node dropped a malformed message from a peer. */
     record MalformedMessage(NodeId from, String why) implements Event {}

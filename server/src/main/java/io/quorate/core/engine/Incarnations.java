@@ -7,16 +7,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The incarnations (data directory ids) of this node and of each node that has connected to it. The leader writes
- * those that the membership lacks into the log. So every member recognizes a node that lost its
- * disk, even if it has never met that node before.
+ * The incarnations (data directory ids) of this node and of each node that has connected to it. The
+ * leader writes those that the membership lacks into the log. So every member recognizes a node
+ * that lost its disk, even if it has never met that node before.
  */
 public final class Incarnations {
 
     /**
      * The most nodes that are remembered: every member, and as many that may still become members.
      */
-    static final int MET_MAX = 2 * Members.MEMBERS_MAX;
+    static final int NODES_MAX = 2 * Members.MEMBERS_MAX;
 
     private final TreeMap<NodeId, Long> met = new TreeMap<>();
 
@@ -25,7 +25,7 @@ public final class Incarnations {
      * one of them becomes a member, it introduces itself again.
      */
     public void met(NodeId node, long incarnation, Members members) {
-        if (met.size() >= MET_MAX) met.keySet().retainAll(members.ids());
+        if (met.size() >= NODES_MAX) met.keySet().retainAll(members.ids());
         met.put(node, incarnation);
     }
 

@@ -39,7 +39,7 @@ public sealed interface Input {
      * SnapshotInstalled} reports a replacement. The engine then emits again the entries that the
      * old one had not applied.
      */
-    record StateGivenUp() implements Input {}
+    record StateDiscarded() implements Input {}
 
     /**
      * The response to {@link Effect.FetchEntries}.
@@ -73,7 +73,7 @@ public sealed interface Input {
      *
      * @param incarnation of its data directory, never 0
      */
-    record Met(NodeId node, long incarnation) implements Input {}
+    record NodeIdentified(NodeId node, long incarnation) implements Input {}
 
     /** The connection on which this peer sends to us was closed. */
     record ConnectionClosed(NodeId peer) implements Input {}
@@ -85,7 +85,7 @@ public sealed interface Input {
      *
      * @param request names the caller's request in the response, from the numbers of proposals
      */
-    record Reconfigure(long request, Target target) implements Input {}
+    record Reconfigure(long request, TargetMembership target) implements Input {}
 
     /**
      * A caller wants another leader. The engine responds with {@link Effect.Transferred} or {@link
@@ -107,13 +107,13 @@ public sealed interface Input {
      * to take over. If this node is among them, it does not campaign, even when asked to. It still
      * votes.
      */
-    record Unfit(SortedSet<NodeId> nodes) implements Input {}
+    record Unhealthy(SortedSet<NodeId> nodes) implements Input {}
 
     /**
      * The group has just been created, so there is no leader to wait for. The node campaigns soon,
      * unless a lease may bind it.
      */
-    record Founded() implements Input {}
+    record GroupCreated() implements Input {}
 
     /** The turn has no more inputs. The engine now emits the effects that it gathered. */
     record TurnEnds() implements Input {}

@@ -1,31 +1,37 @@
 package io.quorate.core.engine;
 
-import io.quorate.core.PeerShares;
-import io.quorate.core.Share;
+import io.quorate.core.BudgetShare;
+import io.quorate.core.PeerBudgetShares;
 
 /**
- * An engine's shares of its node's memory for entries, in bytes. They apply in addition to its own bounds.
+ * An engine's shares of its node's memory for entries, in bytes. They apply in addition to its own
+ * bounds.
  *
  * @param unapplied entries that are not applied yet
  * @param cached applied entries that a member still lacks
  * @param inflight entries in flight to each member, because all groups use the same link
  */
-public record LogMemory(Share unapplied, Share cached, PeerShares inflight) {
+public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetShares inflight) {
 
-    /** For an engine outside a node. One group with a stalled store leaves memory for the others. */
+    /**
+     * For an engine outside a node. One group with a stalled store leaves memory for the others.
+     */
     public static LogMemory defaults() {
-        return new LogMemory(Share.of(80L << 20), Share.of(16L << 20), PeerShares.of(8L << 20));
+        return new LogMemory(
+                BudgetShare.of(80L << 20),
+                BudgetShare.of(16L << 20),
+                PeerBudgetShares.of(8L << 20));
     }
 
     /** For another engine of the same node. */
-    public LogMemory another() {
-        return new LogMemory(unapplied.another(), cached.another(), inflight.another());
+    public LogMemory newShares() {
+        return new LogMemory(unapplied.newShare(), cached.newShare(), inflight.newShares());
     }
 
     /** Releases all shares, after the engine's last step. */
-    public void giveBack() {
+    public void release() {
         unapplied.hold(0);
         cached.hold(0);
-        inflight.giveBack();
+        inflight.release();
     }
 }

@@ -17,10 +17,10 @@ import java.util.OptionalLong;
  *     none
  */
 public record Member(
-        NodeId id, String address, OptionalLong incarnation, Standing now, Standing next) {
+        NodeId id, String address, OptionalLong incarnation, Suffrage now, Suffrage next) {
 
     /** Whether a member votes, only receives the log, or has left. */
-    public enum Standing {
+    public enum Suffrage {
         /** It votes, and quorums count it. */
         VOTER,
         /** It receives the log, but no quorum counts it. */
@@ -34,10 +34,10 @@ public record Member(
 
     /**
      * @throws IllegalArgumentException if the address is not printable ASCII or too long, the
-     *     incarnation is 0, or {@code now} is {@link Standing#GONE}
+     *     incarnation is 0, or {@code now} is {@link Suffrage#GONE}
      */
     public Member {
-        if (now == Standing.GONE) throw new IllegalArgumentException(id + " is not a member");
+        if (now == Suffrage.GONE) throw new IllegalArgumentException(id + " is not a member");
         if (!isAddress(address)) {
             throw new IllegalArgumentException("no address of a member: '" + address + "'");
         }
@@ -53,17 +53,17 @@ public record Member(
     }
 
     /** A member that no leader has met yet, and whose suffrage does not change. */
-    static Member unmet(NodeId id, String address, Standing standing) {
-        return new Member(id, address, OptionalLong.empty(), standing, standing);
+    static Member withoutIncarnation(NodeId id, String address, Suffrage suffrage) {
+        return new Member(id, address, OptionalLong.empty(), suffrage, suffrage);
     }
 
     /** This member, with a change under way to another address or suffrage. */
-    Member towards(String newAddress, Standing newStanding) {
-        return new Member(id, newAddress, incarnation, now, newStanding);
+    Member towards(String newAddress, Suffrage newSuffrage) {
+        return new Member(id, newAddress, incarnation, now, newSuffrage);
     }
 
     /** This member at another address. */
-    public Member at(String newAddress) {
+    public Member withAddress(String newAddress) {
         return new Member(id, newAddress, incarnation, now, next);
     }
 
@@ -73,7 +73,7 @@ public record Member(
     }
 
     /** This member, with the incarnation of its data directory. */
-    Member met(long itsIncarnation) {
-        return new Member(id, address, OptionalLong.of(itsIncarnation), now, next);
+    Member withIncarnation(long newIncarnation) {
+        return new Member(id, address, OptionalLong.of(newIncarnation), now, next);
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.core.engine;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Member.Standing;
+import io.quorate.core.engine.Member.Suffrage;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,8 +79,8 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
             require(isSettled, member.id() + " changes, but no change is under way");
         }
         boolean hasVoters =
-                members.stream().anyMatch(member -> member.now() == Standing.VOTER)
-                        && members.stream().anyMatch(member -> member.next() == Standing.VOTER);
+                members.stream().anyMatch(member -> member.now() == Suffrage.VOTER)
+                        && members.stream().anyMatch(member -> member.next() == Suffrage.VOTER);
         require(members.isEmpty() ? phase == Phase.SETTLED : hasVoters, "there is no voter");
     }
 
@@ -102,9 +102,12 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
     public static Members settled(
             SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         var members = new TreeMap<NodeId, Member>();
-        voters.forEach((id, address) -> members.put(id, Member.unmet(id, address, Standing.VOTER)));
+        voters.forEach(
+                (id, address) ->
+                        members.put(id, Member.withoutIncarnation(id, address, Suffrage.VOTER)));
         learners.forEach(
-                (id, address) -> members.put(id, Member.unmet(id, address, Standing.LEARNER)));
+                (id, address) ->
+                        members.put(id, Member.withoutIncarnation(id, address, Suffrage.LEARNER)));
         return new Members(Phase.SETTLED, List.copyOf(members.values()), List.of());
     }
 
@@ -154,12 +157,12 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
 
     /** The voters until the current change completes. */
     public SortedSet<NodeId> voters() {
-        return ids(member -> member.now() == Standing.VOTER);
+        return ids(member -> member.now() == Suffrage.VOTER);
     }
 
     /** The voters after the current change; the same as {@link #voters()} if there is none. */
     public SortedSet<NodeId> nextVoters() {
-        return ids(member -> member.next() == Standing.VOTER);
+        return ids(member -> member.next() == Suffrage.VOTER);
     }
 
     /** The members that no quorum counts now. */
@@ -167,14 +170,14 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
         boolean isJoint = isJoint();
         return ids(
                 member ->
-                        member.now() != Standing.VOTER
-                                && !(isJoint && member.next() == Standing.VOTER));
+                        member.now() != Suffrage.VOTER
+                                && !(isJoint && member.next() == Suffrage.VOTER));
     }
 
-    private SortedSet<NodeId> ids(Predicate<Member> isMeant) {
+    private SortedSet<NodeId> ids(Predicate<Member> filter) {
         var ids = new TreeSet<NodeId>();
         for (Member member : members) {
-            if (isMeant.test(member)) ids.add(member.id());
+            if (filter.test(member)) ids.add(member.id());
         }
         return Collections.unmodifiableSortedSet(ids);
     }
@@ -183,7 +186,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
      * The membership at the end of the current change, or the current one if no change is under
      * way.
      */
-    public Target target() {
+    public TargetMembership target() {
         var voters = new TreeMap<NodeId, String>();
         var learners = new TreeMap<NodeId, String>();
         for (Member member : members) {
@@ -193,26 +196,26 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
                 case GONE -> {}
             }
         }
-        return new Target(voters, learners, writeQuorum);
+        return new TargetMembership(voters, learners, writeQuorum);
     }
 
     /**
      * This membership at the beginning of a change towards a target. New members are learners for
      * now.
      *
-     * @param target a target that {@link Target#whyNotFrom} accepts
+     * @param target a target that {@link TargetMembership#whyNotFrom} accepts
      */
-    public Members towards(Target target) {
+    public Members towards(TargetMembership target) {
         var changed = new TreeMap<NodeId, Member>();
         for (Member member : members) {
             NodeId id = member.id();
             String address = target.addressOf(id).orElse(member.address());
-            changed.put(id, member.towards(address, target.standingOf(id)));
+            changed.put(id, member.towards(address, target.suffrageOf(id)));
         }
         for (NodeId id : target.ids()) {
             String address = target.addressOf(id).orElseThrow();
-            Member learning = Member.unmet(id, address, Standing.LEARNER);
-            changed.putIfAbsent(id, learning.towards(address, target.standingOf(id)));
+            Member learning = Member.withoutIncarnation(id, address, Suffrage.LEARNER);
+            changed.putIfAbsent(id, learning.towards(address, target.suffrageOf(id)));
         }
         return new Members(
                 Phase.CATCHING_UP, List.copyOf(changed.values()), removed, target.writeQuorum());
@@ -228,12 +231,11 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
         var staying = new ArrayList<Member>();
         var gone = new ArrayList<>(removed);
         for (Member member : members) {
-            if (member.next() == Standing.GONE) gone.add(member.id());
+            if (member.next() == Suffrage.GONE) gone.add(member.id());
             else staying.add(member.settled());
         }
-        int forgotten = Math.max(0, gone.size() - REMOVED_MAX);
-        return new Members(
-                Phase.SETTLED, staying, gone.subList(forgotten, gone.size()), writeQuorum);
+        int dropped = Math.max(0, gone.size() - REMOVED_MAX);
+        return new Members(Phase.SETTLED, staying, gone.subList(dropped, gone.size()), writeQuorum);
     }
 
     /**
@@ -241,25 +243,28 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
      * incarnation never changes, since a node with another data directory is not the same member.
      * Returns this object if there is nothing to add.
      */
-    public Members withIncarnations(SortedMap<NodeId, Long> met) {
-        if (!hasNews(met)) return this;
+    public Members withIncarnations(SortedMap<NodeId, Long> incarnations) {
+        if (!hasNewIncarnations(incarnations)) return this;
         List<Member> known = new ArrayList<>(members.size());
         for (Member member : members) {
-            known.add(isNews(member, met) ? member.met(met.get(member.id())) : member);
+            known.add(
+                    hasNewIncarnation(member, incarnations)
+                            ? member.withIncarnation(incarnations.get(member.id()))
+                            : member);
         }
         return new Members(phase, known, removed, writeQuorum);
     }
 
     /** A loop, because a leader asks in every turn. */
-    private boolean hasNews(SortedMap<NodeId, Long> met) {
+    private boolean hasNewIncarnations(SortedMap<NodeId, Long> incarnations) {
         for (Member member : members) {
-            if (isNews(member, met)) return true;
+            if (hasNewIncarnation(member, incarnations)) return true;
         }
         return false;
     }
 
-    private static boolean isNews(Member member, SortedMap<NodeId, Long> met) {
-        return member.incarnation().isEmpty() && met.containsKey(member.id());
+    private static boolean hasNewIncarnation(Member member, SortedMap<NodeId, Long> incarnations) {
+        return member.incarnation().isEmpty() && incarnations.containsKey(member.id());
     }
 
     /** The entry of the log that makes this the membership. */

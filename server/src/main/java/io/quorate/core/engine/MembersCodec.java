@@ -3,7 +3,7 @@ package io.quorate.core.engine;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Member.Standing;
+import io.quorate.core.engine.Member.Suffrage;
 import io.quorate.core.engine.Members.Phase;
 
 import java.nio.BufferUnderflowException;
@@ -98,8 +98,8 @@ public final class MembersCodec {
     private static Member member(ByteBuffer from, byte format) {
         NodeId id = id(from);
         String address = text(from, Short.toUnsignedInt(from.getShort()));
-        Standing now = standing(from.get());
-        Standing next = standing(from.get());
+        Suffrage now = suffrage(from.get());
+        Suffrage next = suffrage(from.get());
         long incarnation = format == FORMAT_WITHOUT_INCARNATIONS ? 0 : from.getLong();
         var known = incarnation == 0 ? OptionalLong.empty() : OptionalLong.of(incarnation);
         return new Member(id, address, known, now, next);
@@ -133,19 +133,19 @@ public final class MembersCodec {
         };
     }
 
-    private static byte code(Standing standing) {
-        return switch (standing) {
+    private static byte code(Suffrage suffrage) {
+        return switch (suffrage) {
             case VOTER -> 1;
             case LEARNER -> 2;
             case GONE -> 3;
         };
     }
 
-    private static Standing standing(byte code) {
+    private static Suffrage suffrage(byte code) {
         return switch (code) {
-            case 1 -> Standing.VOTER;
-            case 2 -> Standing.LEARNER;
-            case 3 -> Standing.GONE;
+            case 1 -> Suffrage.VOTER;
+            case 2 -> Suffrage.LEARNER;
+            case 3 -> Suffrage.GONE;
             default -> throw new IllegalArgumentException("standing " + code);
         };
     }

@@ -1,8 +1,8 @@
 package io.quorate.core.engine;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Refusal.UnfitChange;
-import io.quorate.core.engine.Refusal.UnfitChange.Problem;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
 
 import java.util.List;
 import java.util.Optional;
@@ -38,24 +38,24 @@ public sealed interface MembershipChange {
      * The result of a requested change: the target membership, or the reason why the change is
      * invalid.
      */
-    sealed interface Aim {
+    sealed interface Result {
 
         /** The target membership. */
-        record At(Target target) implements Aim {}
+        record Valid(TargetMembership target) implements Result {}
 
         /** The change is invalid. */
-        record Unfit(Refusal refusal) implements Aim {}
+        record Invalid(Refusal refusal) implements Result {}
     }
 
     /**
      * Computes the target of this change, starting from the target of the given membership. So an
      * operator can ask for a change while new members of an earlier one still catch up.
      */
-    default Aim from(Members members) {
-        Target before = members.target();
+    default Result from(Members members) {
+        TargetMembership before = members.target();
         var voters = new TreeMap<>(before.voters());
         var learners = new TreeMap<>(before.learners());
-        Optional<Refusal> unfit =
+        Optional<Refusal> invalid =
                 switch (this) {
                     case AddVoters(var addresses) -> {
                         voters.putAll(addresses);
@@ -84,7 +84,8 @@ public sealed interface MembershipChange {
                         }
                         yield firstUnknown(members, before, ids).or(() -> firstVoter(before, ids));
                     }
-                    // A caller who asks again must not mistake a change under way for a completed one.
+                    // A caller who asks again must not mistake a change under way for a completed
+                    // one.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -97,37 +98,37 @@ public sealed interface MembershipChange {
                         yield firstUnknown(members, before, addresses.keySet());
                     }
                 };
-        if (unfit.isPresent()) return new Aim.Unfit(unfit.get());
+        if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        var target = new Target(voters, learners, writeQuorum);
+        var target = new TargetMembership(voters, learners, writeQuorum);
         Optional<Refusal> refusal = target.whyNotFrom(members);
-        return refusal.isPresent() ? new Aim.Unfit(refusal.get()) : new Aim.At(target);
+        return refusal.isPresent() ? new Result.Invalid(refusal.get()) : new Result.Valid(target);
     }
 
-    private static Optional<Refusal> firstKnown(Target before, Iterable<NodeId> ids) {
+    private static Optional<Refusal> firstKnown(TargetMembership before, Iterable<NodeId> ids) {
         for (NodeId id : ids) {
-            if (before.ids().contains(id)) return unfit(Problem.ALREADY_A_MEMBER, id);
+            if (before.ids().contains(id)) return invalid(Problem.ALREADY_A_MEMBER, id);
         }
         return Optional.empty();
     }
 
     private static Optional<Refusal> firstUnknown(
-            Members members, Target before, Iterable<NodeId> ids) {
+            Members members, TargetMembership before, Iterable<NodeId> ids) {
         for (NodeId id : ids) {
-            if (members.isRemoved(id)) return unfit(Problem.ID_WAS_REMOVED, id);
-            if (!before.ids().contains(id)) return unfit(Problem.NOT_A_MEMBER, id);
+            if (members.isRemoved(id)) return invalid(Problem.ID_WAS_REMOVED, id);
+            if (!before.ids().contains(id)) return invalid(Problem.NOT_A_MEMBER, id);
         }
         return Optional.empty();
     }
 
-    private static Optional<Refusal> firstVoter(Target before, Iterable<NodeId> ids) {
+    private static Optional<Refusal> firstVoter(TargetMembership before, Iterable<NodeId> ids) {
         for (NodeId id : ids) {
-            if (before.voters().containsKey(id)) return unfit(Problem.ALREADY_A_VOTER, id);
+            if (before.voters().containsKey(id)) return invalid(Problem.ALREADY_A_VOTER, id);
         }
         return Optional.empty();
     }
 
-    private static Optional<Refusal> unfit(Problem problem, NodeId id) {
-        return Optional.of(new UnfitChange(problem, Optional.of(id)));
+    private static Optional<Refusal> invalid(Problem problem, NodeId id) {
+        return Optional.of(new InvalidChange(problem, Optional.of(id)));
     }
 }

@@ -20,14 +20,14 @@ public sealed interface Refusal {
     record LeadershipNotBegun() implements Refusal {}
 
     /** This node is transferring leadership. The next leader will take new requests. */
-    record HandingOver(NodeId to) implements Refusal {}
+    record TransferInProgress(NodeId to) implements Refusal {}
 
     /**
      * The membership change is invalid.
      *
      * @param node the member that causes the problem, if a single one does
      */
-    record UnfitChange(Problem problem, Optional<NodeId> node) implements Refusal {
+    record InvalidChange(Problem problem, Optional<NodeId> node) implements Refusal {
 
         /** What is wrong with a change. */
         public enum Problem {
@@ -52,8 +52,10 @@ public sealed interface Refusal {
      */
     record WouldLoseQuorum() implements Refusal {}
 
-    /** The leadership transfer did not complete in time, so the current leader continues to lead. */
-    record NotHandedOver(Optional<NodeId> leader) implements Refusal {}
+    /**
+     * The leadership transfer did not complete in time, so the current leader continues to lead.
+     */
+    record TransferFailed(Optional<NodeId> leader) implements Refusal {}
 
     /** The index for a read could not be confirmed, since leadership or the leader changed. */
     record NotConfirmed() implements Refusal {}

@@ -1,5 +1,6 @@
 /**
- * The contract of every consensus engine: the inputs that it takes, the effects that it returns, the entries of the log, and the membership.
+ * The contract of every consensus engine: the inputs that it takes, the effects that it returns,
+ * the entries of the log, and the membership.
  *
  * <p>Durability depends on one rule of order. Each {@link io.quorate.core.engine.Effect.Persist}
  * carries a ticket, and tickets only grow; {@link io.quorate.core.engine.Effect.SendOnceDurable}

@@ -1,11 +1,16 @@
 package io.quorate.core.paxos;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.engine.Hole;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalHole;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.SlotWindow;
+import io.quorate.core.paxos.slot.StoredValue;
+import io.quorate.core.paxos.synod.Ballot;
+import io.quorate.core.paxos.synod.Synod;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,22 +26,22 @@ final class Acceptor {
     final SlotWindow open = new SlotWindow();
 
     private final StableStorage storage;
-    private final Loyalty loyalty;
+    private final LeaderStickiness stickiness;
     private Ballot promised;
     private long promiseTicket;
 
-    Acceptor(StableStorage storage, Loyalty loyalty, Recovered recovered) {
+    Acceptor(StableStorage storage, LeaderStickiness stickiness, RecoveredState recovered) {
         this.storage = storage;
-        this.loyalty = loyalty;
-        promised = new Ballot(recovered.promise().round(), recovered.promise().node());
+        this.stickiness = stickiness;
+        promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
         // What was lost may have promised any round up to that of the hole, to anybody.
-        long forgotten = recovered.hole().map(Hole::round).orElse(-1L);
-        if (forgotten >= promised.round()) promised = new Ballot(forgotten, Optional.empty());
+        long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
+        if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
-            open.put(new Held(value, recovered.acceptances().roundOf(value), 0));
+            open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
             // A learned value whose mark a crash has lost is a vote, and none lies above the
             // promise.
-            if (value.index() > recovered.acceptances().learned()
+            if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());
         }
@@ -44,7 +49,7 @@ final class Acceptor {
 
     /** A longer lease than before must be on the disk before the first is granted. */
     void start() {
-        if (loyalty.grantsLongerLeases()) recordPromise();
+        if (stickiness.grantsLongerLeases()) recordPromise();
     }
 
     Ballot promised() {
@@ -69,8 +74,9 @@ final class Acceptor {
 
     private void recordPromise() {
         var promise =
-                new Promise(promised.round(), promised.proposer(), loyalty.longestLeaseNanos());
-        promiseTicket = storage.record(new Durable.Promised(promise));
+                new HardState(
+                        promised.round(), promised.proposer(), stickiness.longestLeaseNanos());
+        promiseTicket = storage.record(new JournalRecord.Promised(promise));
     }
 
     /**
@@ -83,18 +89,18 @@ final class Acceptor {
     void accept(List<Entry> values) {
         long round = promised.round();
         var fresh = new ArrayList<Entry>(values.size());
-        boolean isRoundNews = false;
+        boolean isRoundNew = false;
         for (Entry value : values) {
-            Optional<Held> held = open.find(value.id());
+            Optional<StoredValue> held = open.find(value.id());
             if (held.isEmpty()) fresh.add(value);
-            isRoundNews |= round != (held.isEmpty() ? value.term() : held.get().round());
+            isRoundNew |= round != (held.isEmpty() ? value.term() : held.get().round());
         }
         storage.write(fresh);
-        if (isRoundNews) {
-            Span slots = Span.of(values);
-            storage.record(new Durable.Reaccepted(slots.first(), slots.last(), round));
+        if (isRoundNew) {
+            SlotRange slots = SlotRange.of(values);
+            storage.record(new JournalRecord.Reaccepted(slots.first(), slots.last(), round));
         }
-        for (Entry value : values) open.put(new Held(value, round, storage.ticket()));
+        for (Entry value : values) open.put(new StoredValue(value, round, storage.ticket()));
     }
 
     /**
@@ -102,13 +108,13 @@ final class Acceptor {
      * phase 1 found none. No choice can rest on them. In a quiet group, nothing would ever replace
      * them, and they would keep the whole journal from being trimmed.
      */
-    void dropStragglers(long opening) {
+    void dropStaleVotes(long opening) {
         long from = 0;
         while (open.last() >= opening
                 && open.at(open.last()).orElseThrow().round() < promised.round()) {
             from = open.last();
             open.remove(from);
         }
-        if (from > 0) storage.record(new Durable.Truncated(from));
+        if (from > 0) storage.record(new JournalRecord.Truncated(from));
     }
 }

@@ -3,6 +3,9 @@ package io.quorate.core.paxos;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.paxos.slot.Configuration;
+import io.quorate.core.paxos.slot.UnappliedBytes;
+import io.quorate.core.paxos.synod.Synod;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,19 +30,19 @@ final class Commander {
     final long round;
     private final Roles roles;
     private final Learner learner;
-    private final Peers peers;
+    private final ProgressTracker peers;
 
     /** Values that have their slots, and are not proposed yet. */
     private final ArrayDeque<Entry> waiting = new ArrayDeque<>();
 
-    private final Unapplied window = new Unapplied();
+    private final UnappliedBytes window = new UnappliedBytes();
     private final ArrayDeque<OwnVotes> writing = new ArrayDeque<>();
     private Optional<Configuration> stopSign = Optional.empty();
     private long placed;
     private long proposed;
     private long acceptedHere;
 
-    Commander(Roles roles, Peers peers, long round) {
+    Commander(Roles roles, ProgressTracker peers, long round) {
         this.roles = roles;
         this.peers = peers;
         this.round = round;
@@ -64,7 +67,7 @@ final class Commander {
     }
 
     long unappliedBytes() {
-        window.removeThrough(roles.delivery().applied());
+        window.removeThrough(roles.applyQueue().applied());
         return window.bytes();
     }
 
@@ -90,22 +93,25 @@ final class Commander {
         writing.add(new OwnVotes(proposed, roles.storage().ticket()));
     }
 
-    private long lastBefore(Configuration sign) {
-        return learner.learned() + 1 < sign.slot() ? sign.slot() - 1 : sign.slot();
+    private long lastBefore(Configuration membership) {
+        return learner.learned() + 1 < membership.slot()
+                ? membership.slot() - 1
+                : membership.slot();
     }
 
     /** Learns the next slots that a quorum has accepted. */
-    void count() {
+    void countVotes() {
         while (!writing.isEmpty() && roles.storage().isDurable(writing.peek().ticket()))
             acceptedHere = writing.remove().last();
         while (learner.learned() < proposed) {
             long slot = learner.learned() + 1;
-            var reaches = new TreeMap<NodeId, Long>();
-            reaches.put(roles.seat().self, acceptedHere);
-            for (Peer peer : peers.all()) reaches.put(peer.id, peer.flights.acceptedFrom(slot));
-            reaches.values().removeIf(last -> last < slot);
-            if (!decide(reaches.keySet())) return;
-            learner.learnAccepted(round, Collections.min(reaches.values()));
+            var acceptedThrough = new TreeMap<NodeId, Long>();
+            acceptedThrough.put(roles.context().self, acceptedHere);
+            for (Progress peer : peers.all())
+                acceptedThrough.put(peer.id, peer.inflight.acceptedFrom(slot));
+            acceptedThrough.values().removeIf(last -> last < slot);
+            if (!decide(acceptedThrough.keySet())) return;
+            learner.learnAccepted(round, Collections.min(acceptedThrough.values()));
             InvariantViolation.require(
                     learner.learned() >= slot, "a leader lacks its own vote in slot %d", slot);
         }

@@ -3,8 +3,8 @@ package io.quorate.core.paxos;
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.paxos.PaxosMessage.ReadIndex;
-import io.quorate.core.paxos.PaxosMessage.ReadIndexReply;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndex;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndexReply;
 
 import java.util.LinkedHashMap;
 import java.util.OptionalLong;
@@ -12,36 +12,36 @@ import java.util.OptionalLong;
 /** The linearizable reads of a node that does not lead. It asks the leader for their slot. */
 final class FollowerReads {
 
-    private record Asked(LocalRead read, long deadlineNanos) {}
+    private record PendingRequest(LocalRead read, long deadlineNanos) {}
 
-    private final Seat seat;
-    private final LinkedHashMap<Long, Asked> byContext = new LinkedHashMap<>();
+    private final PaxosContext context;
+    private final LinkedHashMap<Long, PendingRequest> byContext = new LinkedHashMap<>();
     private long lastContext;
 
     /**
      * @param firstContext random, so that no response from before a restart counts
      */
-    FollowerReads(Seat seat, long firstContext) {
-        this.seat = seat;
+    FollowerReads(PaxosContext context, long firstContext) {
+        this.context = context;
         lastContext = firstContext;
     }
 
-    void ask(NodeId leader, LocalRead read) {
-        if (byContext.size() >= seat.bounds.readsWaitingMax()) {
+    void request(NodeId leader, LocalRead read) {
+        if (byContext.size() >= context.bounds.readsWaitingMax()) {
             read.refuse(new Refusal.Overloaded());
             return;
         }
-        byContext.put(++lastContext, new Asked(read, seat.inTimeouts(1)));
-        seat.send(leader, new ReadIndex(lastContext));
+        byContext.put(++lastContext, new PendingRequest(read, context.inTimeouts(1)));
+        context.send(leader, new ReadIndex(lastContext));
     }
 
     void receive(ReadIndexReply reply) {
-        Asked asked = byContext.remove(reply.context());
-        if (asked != null) asked.read().answer(reply.slot());
+        PendingRequest pending = byContext.remove(reply.context());
+        if (pending != null) pending.read().respond(reply.slot());
     }
 
     void tick() {
-        while (!byContext.isEmpty() && seat.hasCome(firstDeadlineNanos())) giveUpFirst();
+        while (!byContext.isEmpty() && context.isDue(firstDeadlineNanos())) failFirst();
     }
 
     void arm(Alarm alarm) {
@@ -49,15 +49,15 @@ final class FollowerReads {
     }
 
     /** Fails all requests, because the leader is gone. */
-    void giveUp() {
-        while (!byContext.isEmpty()) giveUpFirst();
+    void failAll() {
+        while (!byContext.isEmpty()) failFirst();
     }
 
     private long firstDeadlineNanos() {
         return byContext.firstEntry().getValue().deadlineNanos();
     }
 
-    private void giveUpFirst() {
-        byContext.pollFirstEntry().getValue().read().answer(OptionalLong.empty());
+    private void failFirst() {
+        byContext.pollFirstEntry().getValue().read().respond(OptionalLong.empty());
     }
 }

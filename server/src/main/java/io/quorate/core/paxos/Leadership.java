@@ -8,9 +8,9 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.Set;
  * gets that membership chosen, and the new members decide about the next ballot.
  *
  * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So the
- * opening of every later leader lies above this one, and makes {@link Filler}s of the commands that
+ * opening of every later leader lies above this one, and makes {@code Filler}s of the commands that
  * it did not find. Otherwise a third leader could find the opening and its commands above the
  * second one's writes, and they would undo those.
  */
@@ -35,13 +35,13 @@ final class Leadership {
     /** How long a ballot without an opening may keep the others from leading. */
     private static final int FINISHING_TIMEOUTS = 16;
 
-    final Peers peers;
+    final ProgressTracker peers;
     final Commander commander;
-    final MasterLease lease;
+    final LeaderLease lease;
     final ReadRounds reads;
     final Reconfiguration reconfiguration;
     private final Roles roles;
-    private final Seat seat;
+    private final PaxosContext context;
     private final Learner learner;
     private final long opening;
     private final long finishByNanos;
@@ -51,14 +51,14 @@ final class Leadership {
 
     Leadership(Roles roles, long round, List<Entry> found) {
         this.roles = roles;
-        seat = roles.seat();
+        context = roles.context();
         learner = roles.learner();
-        peers = new Peers(roles);
+        peers = new ProgressTracker(roles);
         commander = new Commander(roles, peers, round);
-        lease = new MasterLease(seat, peers);
+        lease = new LeaderLease(context, peers);
         reads = new ReadRounds(roles, peers, lease);
         reconfiguration = new Reconfiguration(roles, peers, commander);
-        finishByNanos = seat.inTimeouts(FINISHING_TIMEOUTS);
+        finishByNanos = context.inTimeouts(FINISHING_TIMEOUTS);
         found.forEach(commander::place);
         opening = commander.stopSign().isPresent() ? 0 : commander.placed() + 1;
         if (isOpen()) commander.place(Entry.noOp(round, opening));
@@ -82,7 +82,7 @@ final class Leadership {
 
     /** Whether the node's own removal has a slot, so that it would not see later slots chosen. */
     boolean isLeaving() {
-        return !commander.stopSign().orElse(learner.configuration()).letsLead(seat.self);
+        return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
     }
 
     /** Gives commands their slots. Returns those from the first on that exceed the limits. */
@@ -90,27 +90,28 @@ final class Leadership {
         var first = new LogId(commander.round, commander.placed() + 1);
         var requests = new ArrayList<Long>(proposals.size());
         for (Proposal proposal : proposals) {
-            if (!hasRoomFor(proposal.command().size())) break;
+            if (!hasCapacityFor(proposal.command().size())) break;
             commander.place(
                     Entry.command(commander.round, commander.placed() + 1, proposal.command()));
             requests.add(proposal.request());
         }
-        if (!requests.isEmpty()) seat.emit(new Effect.Placed(first, requests));
+        if (!requests.isEmpty()) context.emit(new Effect.Placed(first, requests));
         return proposals.subList(requests.size(), proposals.size());
     }
 
-    private boolean hasRoomFor(int bytes) {
+    private boolean hasCapacityFor(int bytes) {
         return bytes <= PaxosConfig.VALUE_BYTES_MAX
                 && commander.unappliedBytes() + bytes
-                        <= seat.withinShare(seat.bounds.windowBytesMax())
-                && commander.placed() - roles.delivery().applied() < seat.bounds.windowSlotsMax();
+                        <= context.withinShare(context.bounds.windowBytesMax())
+                && commander.placed() - roles.applyQueue().applied()
+                        < context.bounds.windowSlotsMax();
     }
 
-    void receive(NodeId from, Accepted answer) {
-        Optional<Peer> peer = peers.find(from);
-        if (peer.isEmpty() || answer.round() != commander.round) return;
-        peer.get().answered(answer, learner.learned());
-        lease.answered(peer.get(), answer);
+    void receive(NodeId from, Accepted response) {
+        Optional<Progress> peer = peers.find(from);
+        if (peer.isEmpty() || response.round() != commander.round) return;
+        peer.get().acknowledged(response, learner.learned());
+        lease.acknowledged(peer.get(), response);
     }
 
     /**
@@ -126,86 +127,86 @@ final class Leadership {
      * may work where no next ballot could pass phase 1. An acceptor that refuses counts for that
      * only if it polls. One that is repairing its journal does not, and would promise nothing.
      */
-    boolean outlasts(NodeId refuser) {
-        Set<NodeId> willing = peers.selfAnd(Peer::isHeard);
+    boolean survivesRefusalBy(NodeId refuser) {
+        Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
         willing.remove(refuser);
         if (!commander.decide(willing)) return false;
-        willing.addAll(peers.where(Peer::isPolling));
+        willing.addAll(peers.where(Progress::isPolling));
         return !learner.quorums().isQuorum(Purpose.ELECT, willing);
     }
 
     /** Why the others would do better with another leader. */
-    Optional<String> whyUnfit() {
-        if (!commander.decide(peers.selfAnd(Peer::isHeard)))
+    Optional<String> whyStepDown() {
+        if (!commander.decide(peers.selfAnd(Progress::isRecentlyActive)))
             return Optional.of("no quorum answers");
         if (roles.storage().isStalledFor(DISK_TIMEOUTS))
             return Optional.of("its disk does not answer");
-        if (!isOpen() && seat.hasCome(finishByNanos)) return Optional.of("no quorum accepts");
+        if (!isOpen() && context.isDue(finishByNanos)) return Optional.of("no quorum accepts");
         return Optional.empty();
     }
 
     /** Proposes what may be proposed, and sends each peer what is due. */
-    void speak() {
+    void replicate() {
         commander.propose(isOpen() && learner.learned() < opening ? opening : Long.MAX_VALUE);
         if (hasBegun()) reads.turnEnds();
-        peers.endFarewells();
-        long keptByAll = roles.bookmark().kept();
-        for (Peer peer : peers.all()) {
-            speakTo(peer);
-            keptByAll = Math.min(keptByAll, peer.kept());
-            seat.memory.inflight().to(peer.id).hold(peer.flights.bytes());
+        peers.dropRemovedPeers();
+        long durableOnAll = roles.commitRecorder().durable();
+        for (Progress peer : peers.all()) {
+            replicateTo(peer);
+            durableOnAll = Math.min(durableOnAll, peer.durableLearned());
+            context.memory.inflight().to(peer.id).hold(peer.inflight.bytes());
         }
-        learner.keptByAll(keptByAll);
+        learner.durableOnAll(durableOnAll);
     }
 
     /** A peer that does not respond gets only heartbeats, so that nothing piles up for it. */
-    private void speakTo(Peer peer) {
-        peer.flights.look(learner.learned());
-        while (peer.isHeard()) {
+    private void replicateTo(Progress peer) {
+        peer.inflight.removeChosen(learner.learned());
+        while (peer.isRecentlyActive()) {
             List<Entry> values =
-                    peer.flights.depart(
+                    peer.inflight.nextBatch(
                             roles.acceptor().open, learner.learned(), commander.proposed());
             if (values.isEmpty()) break;
-            tell(peer, values);
+            sendAccept(peer, values);
         }
-        if (peer.isHeartbeatDue(learner, reads.lastRound())) tell(peer, List.of());
+        if (peer.isHeartbeatDue(learner, reads.lastRound())) sendAccept(peer, List.of());
     }
 
-    private void tell(Peer peer, List<Entry> values) {
-        peer.tell(
+    private void sendAccept(Progress peer, List<Entry> values) {
+        peer.send(
                 new Accept(
                         commander.round,
                         values,
                         learner.learned(),
                         opening,
                         reads.lastRound(),
-                        learner.keptByAll()));
+                        learner.durableOnAll()));
     }
 
     /** Lets a peer begin a ballot that no acceptor ignores. */
-    void bequeath(Peer heir) {
-        lease.giveUp();
-        tell(heir, List.of());
-        seat.send(heir.id, new TakeOver(commander.round));
+    void sendTakeOver(Progress transferee) {
+        lease.disable();
+        sendAccept(transferee, List.of());
+        context.send(transferee.id, new TakeOver(commander.round));
     }
 
     void arm(Alarm alarm) {
-        alarm.at(seat.beatAfter(seat.nowNanos()));
-        for (Peer peer : peers.all()) peer.arm(alarm, learner.learned());
+        alarm.at(context.heartbeatAfter(context.nowNanos()));
+        for (Progress peer : peers.all()) peer.arm(alarm, learner.learned());
     }
 
     void end(String why) {
-        seat.memory.inflight().giveBack();
+        context.memory.inflight().release();
         if (!isOpen()) return;
-        seat.note(new Event.SteppedDown(commander.round, why));
+        context.note(new Event.SteppedDown(commander.round, why));
         reads.end();
         reconfiguration.end();
-        seat.emit(new Effect.LeadershipEnded());
+        context.emit(new Effect.LeadershipEnded());
     }
 
     /** Goes on after {@link #end}, with these acceptors, which have promised no later ballot. */
     void resume(Set<NodeId> acceptors) {
         lastInDoubt = commander.placed();
-        for (NodeId id : acceptors) peers.find(id).ifPresent(Peer::heard);
+        for (NodeId id : acceptors) peers.find(id).ifPresent(Progress::markActive);
     }
 }

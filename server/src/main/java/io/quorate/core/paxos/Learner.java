@@ -1,13 +1,16 @@
 package io.quorate.core.paxos;
 
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.paxos.slot.Configuration;
+import io.quorate.core.paxos.slot.SlotWindow;
+import io.quorate.core.paxos.slot.StoredValue;
 
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +24,7 @@ final class Learner {
     /** The newest chosen values, without a gap. */
     final SlotWindow chosen = new SlotWindow();
 
-    private final Seat seat;
+    private final PaxosContext context;
     private final StableStorage storage;
     private final SlotWindow open;
     private Configuration configuration;
@@ -29,24 +32,28 @@ final class Learner {
     private long highestOrigin;
     private long written;
     private long superseded;
-    private long keptByAll;
+    private long durableOnAll;
 
-    Learner(Seat seat, StableStorage storage, SlotWindow open, Recovered recovered) {
-        this.seat = seat;
+    Learner(
+            PaxosContext context,
+            StableStorage storage,
+            SlotWindow open,
+            RecoveredState recovered) {
+        this.context = context;
         this.storage = storage;
         this.open = open;
         long base = recovered.base().index();
         highestOrigin = recovered.base().term();
         for (LogId skipped : recovered.skipped().lastOfTerms())
             highestOrigin = Math.max(highestOrigin, skipped.term());
-        learned = Math.max(base, recovered.acceptances().learned());
+        learned = Math.max(base, recovered.acceptedRounds().learned());
         written = learned;
         configuration = new Configuration(base, recovered.members());
         for (Entry value : recovered.skipped().memberships())
             configuration = Configuration.of(value);
         while (open.first() <= learned) move(open.at(open.first()).orElseThrow());
         // The state may come from a snapshot that the journal has no record of.
-        if (recovered.acceptances().learned() < base) supersede(base);
+        if (recovered.acceptedRounds().learned() < base) supersede(base);
     }
 
     /** All slots up to this one are chosen, and their values are here. */
@@ -88,7 +95,7 @@ final class Learner {
      */
     void learnAccepted(long round, long last) {
         while (learned < last) {
-            Optional<Held> next = open.at(learned + 1);
+            Optional<StoredValue> next = open.at(learned + 1);
             if (next.isEmpty() || next.get().round() != round) return;
             learn(next.get());
         }
@@ -97,22 +104,22 @@ final class Learner {
     /** Learns the chosen values of the next slots, whatever this node has accepted there. */
     void learnValues(List<Entry> values) {
         storage.write(values.stream().filter(value -> open.find(value.id()).isEmpty()).toList());
-        for (Entry value : values) learn(new Held(value, value.term(), storage.ticket()));
+        for (Entry value : values) learn(new StoredValue(value, value.term(), storage.ticket()));
     }
 
-    private void learn(Held next) {
+    private void learn(StoredValue next) {
         learned++;
         move(next);
         if (configuration.slot() == learned)
-            seat.note(new Event.MembersChanged(learned, members()));
+            context.note(new Event.MembersChanged(learned, members()));
     }
 
-    private void move(Held held) {
-        open.removeThrough(held.value().index());
-        chosen.put(held);
-        highestOrigin = Math.max(highestOrigin, held.value().term());
-        if (held.value().kind() == Entry.Kind.MEMBERSHIP)
-            configuration = Configuration.of(held.value());
+    private void move(StoredValue stored) {
+        open.removeThrough(stored.value().index());
+        chosen.put(stored);
+        highestOrigin = Math.max(highestOrigin, stored.value().term());
+        if (stored.value().kind() == Entry.Kind.MEMBERSHIP)
+            configuration = Configuration.of(stored.value());
     }
 
     /**
@@ -129,34 +136,38 @@ final class Learner {
         chosen.removeThrough(base);
         supersede(base);
         if (members.isEmpty()) return;
-        if (!members.equals(members())) seat.note(new Event.MembersChanged(base, members));
+        if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
         // Equal members may have changed and changed back, so no promise from before counts.
         configuration = new Configuration(base, members);
     }
 
     private void supersede(long base) {
         superseded = base;
-        storage.record(new Durable.Superseded(base));
+        storage.record(new JournalRecord.Superseded(base));
     }
 
     /** No member will ask for the slots up to this one again. */
-    long keptByAll() {
-        return keptByAll;
+    long durableOnAll() {
+        return durableOnAll;
     }
 
-    void keptByAll(long slot) {
-        if (Math.min(slot, learned) <= keptByAll) return;
-        keptByAll = Math.min(slot, learned);
-        seat.emit(new Effect.Released(keptByAll));
+    void durableOnAll(long slot) {
+        if (Math.min(slot, learned) <= durableOnAll) return;
+        durableOnAll = Math.min(slot, learned);
+        context.emit(new Effect.Released(durableOnAll));
     }
 
-    /** Evicts values from memory that nobody needs any more, or that exceed the cache. The journal still has them. */
+    /**
+     * Evicts values from memory that nobody needs any more, or that exceed the cache. The journal
+     * still has them.
+     */
     void trim(long delivered) {
         long last = written();
-        chosen.removeThrough(Math.min(last, Math.min(delivered, keptByAll)));
-        seat.memory.cached().hold(chosen.bytes());
-        long bytesMax = Math.min(seat.bounds.cacheBytesMax(), seat.memory.cached().mayKeep());
+        chosen.removeThrough(Math.min(last, Math.min(delivered, durableOnAll)));
+        context.memory.cached().hold(chosen.bytes());
+        long bytesMax =
+                Math.min(context.bounds.cacheBytesMax(), context.memory.cached().retainLimit());
         while (chosen.bytes() > bytesMax && chosen.first() <= last) chosen.remove(chosen.first());
-        seat.memory.cached().hold(chosen.bytes());
+        context.memory.cached().hold(chosen.bytes());
     }
 }

@@ -6,15 +6,15 @@ import io.quorate.core.engine.Refusal;
 import java.util.OptionalLong;
 
 /** The reads of one turn at this node. */
-record LocalRead(Seat seat, long ticket) implements ReadRounds.Reader {
+record LocalRead(PaxosContext context, long ticket) implements ReadRounds.Reader {
 
     @Override
-    public void answer(OptionalLong slot) {
-        if (slot.isPresent()) seat.emit(new Effect.ServeRead(ticket, slot.getAsLong()));
+    public void respond(OptionalLong slot) {
+        if (slot.isPresent()) context.emit(new Effect.ServeRead(ticket, slot.getAsLong()));
         else refuse(new Refusal.NotConfirmed());
     }
 
     void refuse(Refusal why) {
-        seat.emit(new Effect.RefuseRead(ticket, why));
+        context.emit(new Effect.RefuseRead(ticket, why));
     }
 }

@@ -15,8 +15,8 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
     /**
      * Limits on what an engine holds and sends. A single value may exceed a limit on sending.
      *
-     * @param flightsMax messages with values in flight to one member
-     * @param flightBytesMax their bytes
+     * @param inflightMessagesMax messages with values in flight to one member
+     * @param inflightBytesMax their bytes
      * @param messageBytesMax bytes of values in one message
      * @param windowBytesMax bytes that a leader has taken and not applied; beyond it, it refuses
      *     commands
@@ -25,8 +25,8 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
      * @param readsWaitingMax reads that wait for a slot number
      */
     public record Bounds(
-            int flightsMax,
-            int flightBytesMax,
+            int inflightMessagesMax,
+            int inflightBytesMax,
             int messageBytesMax,
             long windowBytesMax,
             long windowSlotsMax,

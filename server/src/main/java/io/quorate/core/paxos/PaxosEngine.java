@@ -2,10 +2,10 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
@@ -13,20 +13,22 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.Recovered;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
-import io.quorate.core.paxos.PaxosMessage.Poll;
-import io.quorate.core.paxos.PaxosMessage.PollReply;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.ReadIndex;
-import io.quorate.core.paxos.PaxosMessage.ReadIndexReply;
-import io.quorate.core.paxos.PaxosMessage.Refused;
-import io.quorate.core.paxos.PaxosMessage.Removed;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
-import io.quorate.core.paxos.PaxosMessage.Values;
-import io.quorate.core.paxos.PaxosMessage.Want;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.paxos.message.PaxosMessage;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndex;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndexReply;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.message.PaxosMessage.Removed;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
 
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -38,16 +40,16 @@ import java.util.random.RandomGenerator;
  */
 public final class PaxosEngine implements Engine {
 
-    private final Seat seat;
+    private final PaxosContext context;
     private final Roles roles;
     private final Learner learner;
-    private final Following following;
+    private final Follower follower;
     private final Proposer proposer;
-    private final Hearing hearing;
-    private final Requests requests;
-    private final CatchUp catchUp;
-    private final Teaching teaching;
-    private final PaxosBearings bearings;
+    private final BallotHandler ballotHandler;
+    private final RequestHandler requests;
+    private final CatchUpClient catchUp;
+    private final CatchUpServer catchUpServer;
+    private final PaxosView view;
     private boolean isStarted;
 
     /**
@@ -59,40 +61,40 @@ public final class PaxosEngine implements Engine {
     public PaxosEngine(
             PaxosConfig config,
             NodeId self,
-            Recovered recovered,
+            RecoveredState recovered,
             RandomGenerator random,
             LogMemory memory) {
-        seat = new Seat(self, config, memory);
-        roles = Roles.recover(seat, recovered);
+        context = new PaxosContext(self, config, memory);
+        roles = Roles.recover(context, recovered);
         learner = roles.learner();
-        following = new Following(roles, random.nextLong());
-        proposer = new Proposer(roles, following, recovered.base().term(), random);
-        hearing = new Hearing(roles, proposer, following);
-        requests = new Requests(seat, proposer, following);
-        catchUp = new CatchUp(roles);
-        teaching = new Teaching(roles);
-        bearings = new PaxosBearings(roles, proposer);
+        follower = new Follower(roles, random.nextLong());
+        proposer = new Proposer(roles, follower, recovered.base().term(), random);
+        ballotHandler = new BallotHandler(roles, proposer, follower);
+        requests = new RequestHandler(context, proposer, follower);
+        catchUp = new CatchUpClient(roles);
+        catchUpServer = new CatchUpServer(roles);
+        view = new PaxosView(roles, proposer);
     }
 
     @Override
     public long wakeNanos() {
-        var alarm = new Alarm(seat.nowNanos());
+        var alarm = new Alarm(context.nowNanos());
         proposer.arm(alarm);
-        following.reads.arm(alarm);
+        follower.reads.arm(alarm);
         catchUp.arm(alarm);
-        roles.bookmark().arm(alarm);
-        roles.delivery().arm(alarm);
+        roles.commitRecorder().arm(alarm);
+        roles.applyQueue().arm(alarm);
         return alarm.nanos();
     }
 
     @Override
-    public Bearings bearings() {
-        return bearings;
+    public EngineView view() {
+        return view;
     }
 
     @Override
     public EngineStatus status() {
-        return bearings.copy();
+        return view.copy();
     }
 
     @Override
@@ -105,16 +107,16 @@ public final class PaxosEngine implements Engine {
             case Input.Read(long ticket) -> requests.read(ticket);
             case Input.Reconfigure it -> requests.reconfigure(it.request(), it.target());
             case Input.TransferLeadership it -> requests.transfer(it.request(), it.to());
-            case Input.Unfit(var nodes) -> seat.unfit = nodes;
+            case Input.Unhealthy(var nodes) -> context.unhealthy = nodes;
             case Input.Resign() -> proposer.resign();
-            case Input.Founded() -> proposer.beginSoon("the group is new");
+            case Input.GroupCreated() -> proposer.beginSoon("the group is new");
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long slot) -> applied(slot);
-            case Input.StateGivenUp() -> roles.delivery().stateGivenUp();
+            case Input.StateDiscarded() -> roles.applyQueue().stateDiscarded();
             case Input.Fetched(long ticket, List<Entry> values) -> fetched(ticket, values);
-            case Input.SnapshotEnded it -> teaching.snapshotEnded(it.to(), it.base());
+            case Input.SnapshotEnded it -> catchUpServer.snapshotEnded(it.to(), it.base());
             case Input.SnapshotInstalled it -> snapshotInstalled(it.base(), it.members());
-            case Input.Met it ->
+            case Input.NodeIdentified it ->
                     roles.incarnations().met(it.node(), it.incarnation(), learner.members());
             case Input.ConnectionClosed(NodeId peer) -> {
                 proposer.connectionClosed(peer);
@@ -122,77 +124,77 @@ public final class PaxosEngine implements Engine {
             }
             case Input.TurnEnds() -> turnEnds();
         }
-        bearings.reportChanges();
-        return seat.drain();
+        view.reportChanges();
+        return context.drain();
     }
 
     private void advanceTo(long nowNanos) {
-        long before = seat.nowNanos();
-        seat.advanceTo(nowNanos);
+        long before = context.nowNanos();
+        context.advanceTo(nowNanos);
         if (!isStarted) {
             isStarted = true;
             roles.start();
-            proposer.standBack("it starts");
-        } else if (proposer.isInPhase2() && !seat.isRecent(before)) {
+            proposer.abandonBallot("it starts");
+        } else if (proposer.isInPhase2() && !context.isRecent(before)) {
             proposer.stepDown("it was paused");
         }
     }
 
     private void tick() {
-        following.reads.tick();
+        follower.reads.tick();
         proposer.tick();
     }
 
     private void turnEnds() {
-        if (!proposer.isInPhase2()) following.learn();
+        if (!proposer.isInPhase2()) follower.learn();
         proposer.turnEnds();
-        catchUp.turnEnds(following::lastLacking);
-        roles.bookmark().turnEnds();
-        following.answer();
+        catchUp.turnEnds(follower::lastLacking);
+        roles.commitRecorder().turnEnds();
+        follower.respond();
         roles.storage().turnEnds();
-        roles.delivery().turnEnds();
+        roles.applyQueue().turnEnds();
         holdMemory();
     }
 
     private void holdMemory() {
-        long held = roles.acceptor().open.bytes() + roles.delivery().backlogBytes();
+        long held = roles.acceptor().open.bytes() + roles.applyQueue().backlogBytes();
         long taken = proposer.leading().map(it -> it.commander.unappliedBytes()).orElse(0L);
-        seat.memory
+        context.memory
                 .unapplied()
                 .hold(Math.max(Math.max(held, taken), roles.storage().backlogBytes()));
     }
 
     private void persisted(long ticket) {
         roles.storage().persisted(ticket);
-        roles.bookmark().persisted();
-        roles.mending().persisted();
+        roles.commitRecorder().persisted();
+        roles.repair().persisted();
     }
 
     private void applied(long slot) {
-        roles.delivery().applied(slot);
+        roles.applyQueue().applied(slot);
         proposer.applied(slot);
         holdMemory();
     }
 
     private void fetched(long ticket, List<Entry> values) {
-        roles.delivery().fetched(ticket, values);
-        teaching.fetched(ticket, values);
+        roles.applyQueue().fetched(ticket, values);
+        catchUpServer.fetched(ticket, values);
     }
 
     private void snapshotInstalled(LogId base, Members members) {
-        roles.delivery().snapshotInstalled(base);
+        roles.applyQueue().snapshotInstalled(base);
         if (base.index() <= learner.learned()) return;
-        if (proposer.isInPhase2()) proposer.standBack("a snapshot has overtaken its ballot");
+        if (proposer.isInPhase2()) proposer.abandonBallot("a snapshot has overtaken its ballot");
         learner.learnSnapshot(base, members);
     }
 
     private void receive(NodeId from, PeerMessage any) {
-        if (!(any instanceof PaxosMessage message) || from.equals(seat.self)) {
-            seat.note(new Event.MalformedMessage(from, "not from another node of Paxos"));
-        } else if (!Validity.isValid(message, bearings.round())) {
-            seat.note(new Event.MalformedMessage(from, "an impossible round, slot or value"));
+        if (!(any instanceof PaxosMessage message) || from.equals(context.self)) {
+            context.note(new Event.MalformedMessage(from, "not from another node of Paxos"));
+        } else if (!MessageValidator.isValid(message, view.round())) {
+            context.note(new Event.MalformedMessage(from, "an impossible round, slot or value"));
         } else if (isOnlyForMembers(message) && learner.members().isRemoved(from)) {
-            seat.send(from, new Removed());
+            context.send(from, new Removed());
         } else {
             dispatch(from, message);
         }
@@ -208,40 +210,40 @@ public final class PaxosEngine implements Engine {
 
     private void dispatch(NodeId from, PaxosMessage message) {
         switch (message) {
-            case Poll poll -> hearing.receive(from, poll);
+            case Poll poll -> ballotHandler.receive(from, poll);
             case PollReply reply -> {
                 proposer.receive(from, reply);
-                catchUp.heard(from, reply.learned());
+                catchUp.learnedReported(from, reply.learned());
             }
-            case Prepare prepare -> hearing.receive(from, prepare);
-            case Promise piece -> {
-                proposer.receive(from, piece);
-                catchUp.heard(from, piece.learned());
+            case Prepare prepare -> ballotHandler.receive(from, prepare);
+            case Promise chunk -> {
+                proposer.receive(from, chunk);
+                catchUp.learnedReported(from, chunk.learned());
             }
             case Accept accept -> {
-                hearing.receive(from, accept);
-                catchUp.heard(from, accept.learned());
+                ballotHandler.receive(from, accept);
+                catchUp.learnedReported(from, accept.learned());
             }
-            case Accepted answer -> {
-                proposer.receive(from, answer);
-                catchUp.heard(from, answer.learned());
+            case Accepted response -> {
+                proposer.receive(from, response);
+                catchUp.learnedReported(from, response.learned());
             }
             case Refused refused -> proposer.receive(from, refused);
-            case Want(Span slots) -> teaching.receive(from, slots);
-            case Values answer -> learn(from, answer);
-            case ReadIndex(long context) -> requests.readFor(from, context);
-            case ReadIndexReply reply -> following.reads.receive(reply);
-            case TakeOver order -> proposer.receive(from, order);
-            case Removed() -> proposer.toldRemoved(from);
+            case Want(SlotRange slots) -> catchUpServer.receive(from, slots);
+            case Values response -> learn(from, response);
+            case ReadIndex(long readContext) -> requests.readFor(from, readContext);
+            case ReadIndexReply reply -> follower.reads.receive(reply);
+            case TakeOver takeOver -> proposer.receive(from, takeOver);
+            case Removed() -> proposer.markRemoved(from);
         }
     }
 
-    private void learn(NodeId from, Values answer) {
-        List<Entry> chosen = catchUp.news(answer);
-        if (!chosen.isEmpty()) catchUp.answered();
+    private void learn(NodeId from, Values response) {
+        List<Entry> chosen = catchUp.newValues(response);
+        if (!chosen.isEmpty()) catchUp.chunkReceived();
         proposer.learns(chosen);
         learner.learnValues(chosen);
-        proposer.receive(answer);
-        catchUp.heard(from, answer.learned());
+        proposer.receive(response);
+        catchUp.learnedReported(from, response.learned());
     }
 }

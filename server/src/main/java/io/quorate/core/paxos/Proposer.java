@@ -5,12 +5,14 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Membership.Purpose;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
-import io.quorate.core.paxos.PaxosMessage.PollReply;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.Refused;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
-import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.slot.Configuration;
+import io.quorate.core.paxos.synod.Ballot;
 import io.quorate.core.vote.Quorums;
 
 import java.util.List;
@@ -19,9 +21,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The proposer. It has at most one ballot, which a {@link Canvass} begins, a {@link Scout} takes
- * through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may lead,
- * whatever it holds.
+ * The proposer. It has at most one ballot, which a {@link PreVoteCampaign} begins, a {@link Scout}
+ * takes through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may
+ * lead, whatever it holds.
  *
  * <p>With a small write quorum, a ballot may work where no other could pass phase 1. So a leader
  * that steps down keeps its ballot. If its next poll is not won, but finds a write quorum that has
@@ -33,11 +35,11 @@ final class Proposer {
     /** A ballot whose leader has stepped down, and how far the node had learned then. */
     private record Suspended(Leadership ballot, long learned) {}
 
-    final HandOver handOver;
+    final LeadershipTransfer transfer;
     private final Roles roles;
-    private final Seat seat;
-    private final Following following;
-    private final Canvass canvass;
+    private final PaxosContext context;
+    private final Follower follower;
+    private final PreVoteCampaign campaign;
     private Optional<Scout> scout = Optional.empty();
     private Optional<Leadership> leadership = Optional.empty();
     private Optional<Suspended> suspended = Optional.empty();
@@ -47,13 +49,13 @@ final class Proposer {
 
     private boolean isRemoved;
 
-    Proposer(Roles roles, Following following, long highestRound, RandomGenerator random) {
+    Proposer(Roles roles, Follower follower, long highestRound, RandomGenerator random) {
         this.roles = roles;
-        this.following = following;
+        this.follower = follower;
         this.highestRound = highestRound;
-        seat = roles.seat();
-        canvass = new Canvass(roles, random);
-        handOver = new HandOver(roles);
+        context = roles.context();
+        campaign = new PreVoteCampaign(roles, random);
+        transfer = new LeadershipTransfer(roles);
     }
 
     /** The ballot in which this node takes commands. */
@@ -66,92 +68,94 @@ final class Proposer {
     }
 
     boolean isIdle() {
-        return leadership.isEmpty() && scout.isEmpty() && !canvass.isPolling();
+        return leadership.isEmpty() && scout.isEmpty() && !campaign.isPolling();
     }
 
     Optional<NodeId> leader() {
-        return leading().isPresent() ? Optional.of(seat.self) : following.leader();
+        return leading().isPresent() ? Optional.of(context.self) : follower.leader();
     }
 
     /** Gives up whatever ballot it has, and waits for a timeout. */
-    void standBack(String why) {
+    void abandonBallot(String why) {
         leadership.ifPresent(ended -> ended.end(why));
         leadership = Optional.empty();
         scout = Optional.empty();
         suspended = Optional.empty();
-        handOver.leadershipEnded();
-        canvass.standBack();
+        transfer.leadershipEnded();
+        campaign.resetTimer();
     }
 
     /** Stops leading, but keeps a ballot that no other may be able to replace. */
     void stepDown(String why) {
-        Optional<Leadership> kept =
+        Optional<Leadership> resumable =
                 leading().filter(_ -> Quorums.isFlexible(roles.learner().members()));
-        standBack(why);
-        suspended = kept.map(ballot -> new Suspended(ballot, roles.learner().learned()));
+        abandonBallot(why);
+        suspended = resumable.map(ballot -> new Suspended(ballot, roles.learner().learned()));
     }
 
     /** Resumes the suspended ballot if the poll that has just failed shows that it still works. */
-    private boolean resumes() {
+    private boolean tryResume() {
         // What the node has learned from others meanwhile may not be what this ballot proposed.
         suspended = suspended.filter(it -> it.learned() == roles.learner().learned());
-        if (suspended.isEmpty() || !canvass.isPolling() || !mayLead()) return false;
+        if (suspended.isEmpty() || !campaign.isPolling() || !mayLead()) return false;
         Leadership ballot = suspended.get().ballot();
-        Set<NodeId> acceptors = canvass.willingIn(ballot.commander.round);
+        Set<NodeId> acceptors = campaign.willingIn(ballot.commander.round);
         if (!ballot.commander.decide(acceptors)) return false;
         ballot.resume(acceptors);
         leadership = Optional.of(ballot);
         suspended = Optional.empty();
-        canvass.standBack();
+        campaign.resetTimer();
         return true;
     }
 
     /** Gives up its ballot, and asks at once for another. Voters with a live leader say no. */
     private void startOver(String why) {
-        standBack(why);
-        canvass.beginAtOnce(why);
+        abandonBallot(why);
+        campaign.beginAtOnce(why);
     }
 
     void tick() {
-        handOver.tick(leader());
-        leadership.flatMap(Leadership::whyUnfit).ifPresent(this::stepDown);
-        if (isInPhase2() || !seat.hasCome(canvass.deadlineNanos()) || resumes()) return;
-        following.forgetLeader();
+        transfer.tick(leader());
+        leadership.flatMap(Leadership::whyStepDown).ifPresent(this::stepDown);
+        if (isInPhase2() || !context.isDue(campaign.deadlineNanos()) || tryResume()) return;
+        follower.clearLeader();
         scout = Optional.empty();
-        if (!mayLead()) canvass.standBack();
-        else if (seat.hasCome(roles.loyalty().leasesEndNanos())) canvass.poll(nextBallot().round());
+        if (!mayLead()) campaign.resetTimer();
+        else if (context.isDue(roles.stickiness().leasesEndNanos()))
+            campaign.poll(nextBallot().round());
     }
 
     void arm(Alarm alarm) {
-        handOver.arm(alarm);
+        transfer.arm(alarm);
         scout.ifPresent(it -> it.arm(alarm));
         if (isInPhase2()) leadership.get().arm(alarm);
-        else if (seat.hasCome(canvass.deadlineNanos())) alarm.at(roles.loyalty().leasesEndNanos());
-        else alarm.at(canvass.deadlineNanos());
+        else if (context.isDue(campaign.deadlineNanos()))
+            alarm.at(roles.stickiness().leasesEndNanos());
+        else alarm.at(campaign.deadlineNanos());
     }
 
     private boolean mayLead() {
-        if (seat.unfit.contains(seat.self)) return false;
-        return roles.learner().configuration().letsLead(seat.self)
+        if (context.unhealthy.contains(context.self)) return false;
+        return roles.learner().configuration().allowsLeader(context.self)
                 && !isRemoved
-                && !roles.mending().isUnderWay()
+                && !roles.repair().isUnderWay()
                 && !roles.storage().isStalledFor(1);
     }
 
     private Ballot nextBallot() {
         long round = Math.max(highestRound, roles.acceptor().promised().round());
-        return Ballot.after(round, seat.self, roles.learner().members().ids());
+        return Ballot.after(round, context.self, roles.learner().members().ids());
     }
 
-    private void beginBallot(long inherits) {
-        following.forgetLeader();
+    private void beginBallot(long transferRound) {
+        follower.clearLeader();
         suspended = Optional.empty();
-        canvass.awaitBallot();
-        scout = Optional.of(new Scout(roles, nextBallot(), inherits));
+        campaign.awaitBallot();
+        scout = Optional.of(new Scout(roles, nextBallot(), transferRound));
     }
 
     void turnEnds() {
-        if (canvass.isWon() && mayLead()) beginBallot(0);
+        if (campaign.isWon() && mayLead()) beginBallot(0);
         if (scout.filter(Scout::isOutdated).isPresent()) startOver("the members have changed");
         scout.flatMap(Scout::advance).ifPresent(this::beginPhase2);
         leadership.ifPresent(this::lead);
@@ -163,12 +167,12 @@ final class Proposer {
     }
 
     private void lead(Leadership ballot) {
-        ballot.commander.count();
-        ballot.reconfiguration.answerIfChosen();
-        if (ballot.hasBegun() && !ballot.isLeaving() && handOver.heir().isEmpty())
+        ballot.commander.countVotes();
+        ballot.reconfiguration.respondIfChosen();
+        if (ballot.hasBegun() && !ballot.isLeaving() && transfer.transferee().isEmpty())
             ballot.reconfiguration.advance();
-        ballot.speak();
-        handOver.tellWhenDue(ballot);
+        ballot.replicate();
+        transfer.sendTakeOverWhenDue(ballot);
         if (ballot.isFinished()) startOver("the members have changed");
     }
 
@@ -176,11 +180,11 @@ final class Proposer {
     void applied(long slot) {
         if (leadership.isEmpty()) return;
         Leadership ballot = leadership.get();
-        handOver.tellWhenDue(ballot);
+        transfer.sendTakeOverWhenDue(ballot);
         Configuration now = roles.learner().configuration();
-        if (now.letsLead(seat.self) || slot < now.slot()) return;
-        handOver.bestHeir(ballot).ifPresent(ballot::bequeath);
-        standBack("it is not a voter any more");
+        if (now.allowsLeader(context.self) || slot < now.slot()) return;
+        transfer.bestTransferee(ballot).ifPresent(ballot::sendTakeOver);
+        abandonBallot("it is not a voter any more");
     }
 
     void resign() {
@@ -188,20 +192,20 @@ final class Proposer {
         Set<NodeId> others = leadership.get().peers.where(_ -> true);
         if (!roles.learner().quorums().isQuorum(Purpose.ELECT, others)) return;
         stepDown("nobody took over from it");
-        canvass.letOthersFirst();
+        campaign.deferCampaign();
     }
 
     void connectionClosed(NodeId peer) {
-        leadership.flatMap(it -> it.peers.find(peer)).ifPresent(it -> it.flights.loseAll());
-        if (!following.leader().equals(Optional.of(peer))) return;
-        following.reads.giveUp();
-        roles.loyalty().leaderIsGone();
+        leadership.flatMap(it -> it.peers.find(peer)).ifPresent(it -> it.inflight.markAllLost());
+        if (!follower.leader().equals(Optional.of(peer))) return;
+        follower.reads.failAll();
+        roles.stickiness().leaderIsGone();
         beginSoon("the leader's connection closed");
     }
 
     /** Stops waiting for a leader, unless one may hold a lease. */
     void beginSoon(String why) {
-        if (seat.hasCome(roles.loyalty().leasesEndNanos())) canvass.beginSoon(why);
+        if (context.isDue(roles.stickiness().leasesEndNanos())) campaign.beginSoon(why);
     }
 
     /** The node is about to learn values from another. */
@@ -211,24 +215,24 @@ final class Proposer {
     }
 
     void polledBy(NodeId other) {
-        leadership.flatMap(it -> it.peers.find(other)).ifPresent(Peer::polled);
+        leadership.flatMap(it -> it.peers.find(other)).ifPresent(Progress::polled);
     }
 
     void receive(NodeId from, PollReply reply) {
         highestRound = Math.max(highestRound, reply.promised());
-        canvass.receive(from, reply);
+        campaign.receive(from, reply);
     }
 
-    void receive(NodeId from, Promise piece) {
-        if (scout.isPresent() && scout.get().receive(from, piece)) canvass.awaitBallot();
+    void receive(NodeId from, Promise chunk) {
+        if (scout.isPresent() && scout.get().receive(from, chunk)) campaign.awaitBallot();
     }
 
-    void receive(Values answer) {
-        if (scout.isPresent() && scout.get().receive(answer)) canvass.awaitBallot();
+    void receive(Values response) {
+        if (scout.isPresent() && scout.get().receive(response)) campaign.awaitBallot();
     }
 
-    void receive(NodeId from, Accepted answer) {
-        leadership.ifPresent(it -> it.receive(from, answer));
+    void receive(NodeId from, Accepted response) {
+        leadership.ifPresent(it -> it.receive(from, response));
     }
 
     /** A leader's acceptors may still stick to it. A duelling proposer lets the other finish. */
@@ -236,27 +240,27 @@ final class Proposer {
         highestRound = Math.max(highestRound, refused.promised());
         if (refused.round() != roles.acceptor().promised().round()) return;
         if (isInPhase2()) {
-            if (leadership.get().outlasts(from) || handOver.hasTold(from)) return;
+            if (leadership.get().survivesRefusalBy(from) || transfer.sentTakeOverTo(from)) return;
             String why = from + " has promised ballot " + refused.promised();
             stepDown(why);
-            canvass.beginAtOnce(why);
+            campaign.beginAtOnce(why);
         } else if (scout.isPresent()) {
             scout = Optional.empty();
-            canvass.backOff();
+            campaign.backOff();
         }
     }
 
-    void receive(NodeId from, TakeOver order) {
-        if (!roles.acceptor().promised().equals(new Ballot(order.round(), from)) || !mayLead())
+    void receive(NodeId from, TakeOver takeOver) {
+        if (!roles.acceptor().promised().equals(new Ballot(takeOver.round(), from)) || !mayLead())
             return;
-        seat.note(new Event.CampaignBegan(nextBallot().round(), from + " hands over"));
-        beginBallot(order.round());
+        context.note(new Event.CampaignBegan(nextBallot().round(), from + " hands over"));
+        beginBallot(takeOver.round());
     }
 
     /** A removed node must not propose, because that would disturb the others. */
-    void toldRemoved(NodeId by) {
+    void markRemoved(NodeId by) {
         if (isRemoved || roles.learner().members().find(by).isEmpty()) return;
         isRemoved = true;
-        seat.note(new Event.Removed(by));
+        context.note(new Event.Removed(by));
     }
 }

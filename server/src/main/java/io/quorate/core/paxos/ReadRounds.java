@@ -18,7 +18,7 @@ final class ReadRounds {
         /**
          * @param slot empty if none can be confirmed
          */
-        void answer(OptionalLong slot);
+        void respond(OptionalLong slot);
     }
 
     private record Round(long number, long slot, List<Reader> readers) {}
@@ -26,17 +26,17 @@ final class ReadRounds {
     /** With so many rounds under way, later reads wait and share the next. */
     private static final int ROUNDS_MAX = 8;
 
-    private final Seat seat;
+    private final PaxosContext context;
     private final Learner learner;
-    private final Peers peers;
-    private final MasterLease lease;
+    private final ProgressTracker peers;
+    private final LeaderLease lease;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Reader> arrived = new ArrayList<>();
     private int waiting;
     private long lastRound;
 
-    ReadRounds(Roles roles, Peers peers, MasterLease lease) {
-        seat = roles.seat();
+    ReadRounds(Roles roles, ProgressTracker peers, LeaderLease lease) {
+        context = roles.context();
         learner = roles.learner();
         this.peers = peers;
         this.lease = lease;
@@ -47,7 +47,7 @@ final class ReadRounds {
     }
 
     boolean isFull() {
-        return waiting >= seat.bounds.readsWaitingMax();
+        return waiting >= context.bounds.readsWaitingMax();
     }
 
     void add(Reader reader) {
@@ -64,7 +64,7 @@ final class ReadRounds {
 
     private void takeArrived() {
         if (lease.isHeld()) {
-            answer(arrived, OptionalLong.of(learner.learned()));
+            respond(arrived, OptionalLong.of(learner.learned()));
             arrived.clear();
         } else if (rounds.size() < ROUNDS_MAX) {
             lease.roundBegins(++lastRound);
@@ -78,20 +78,20 @@ final class ReadRounds {
         while (!rounds.isEmpty()) {
             Round oldest = rounds.peek();
             if (!peers.blockElections(peer -> peer.confirmedRound() >= oldest.number())) return;
-            answer(rounds.remove().readers(), OptionalLong.of(oldest.slot()));
+            respond(rounds.remove().readers(), OptionalLong.of(oldest.slot()));
         }
     }
 
     /** The leadership has ended. */
     void end() {
-        for (Round round : rounds) answer(round.readers(), OptionalLong.empty());
+        for (Round round : rounds) respond(round.readers(), OptionalLong.empty());
         rounds.clear();
-        answer(arrived, OptionalLong.empty());
+        respond(arrived, OptionalLong.empty());
         arrived.clear();
     }
 
-    private void answer(List<Reader> readers, OptionalLong slot) {
+    private void respond(List<Reader> readers, OptionalLong slot) {
         waiting -= readers.size();
-        for (Reader reader : readers) reader.answer(slot);
+        for (Reader reader : readers) reader.respond(slot);
     }
 }

@@ -6,7 +6,8 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.paxos.slot.Configuration;
 import io.quorate.core.vote.Quorums;
 
 import java.util.List;
@@ -15,9 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Membership changes, on the leader. New voters first catch up as learners. Then one value
- * switches the voters, and leaves the old ones as learners. A last one lets those go. The members
- * say how far a change is, so the next leader continues it.
+ * Membership changes, on the leader. New voters first catch up as learners. Then one value switches
+ * the voters, and leaves the old ones as learners. A last one lets those go. The members say how
+ * far a change is, so the next leader continues it.
  *
  * <p>Each step waits until a write quorum has durably learned the one before. From then on every
  * phase 1 meets a node that knows of it, so the voters before it are never needed again. And a
@@ -26,47 +27,49 @@ import java.util.TreeSet;
  */
 final class Reconfiguration {
 
-    private record Asked(long request, Target target) {}
+    private record PendingChange(long request, TargetMembership target) {}
 
     private final Roles roles;
-    private final Seat seat;
+    private final PaxosContext context;
     private final Learner learner;
-    private final Peers peers;
+    private final ProgressTracker peers;
     private final Commander commander;
 
     /** The request that waits for its first step. */
-    private Optional<Asked> asked = Optional.empty();
+    private Optional<PendingChange> pending = Optional.empty();
 
     /** The response that waits until that step is chosen. */
-    private Optional<Effect.Reconfigured> answer = Optional.empty();
+    private Optional<Effect.Reconfigured> response = Optional.empty();
 
-    /** Whether the response is for a change of the write quorum, and so waits until that is done. */
+    /**
+     * Whether the response is for a change of the write quorum, and so waits until that is done.
+     */
     private boolean changesWriteQuorum;
 
-    Reconfiguration(Roles roles, Peers peers, Commander commander) {
+    Reconfiguration(Roles roles, ProgressTracker peers, Commander commander) {
         this.roles = roles;
         this.peers = peers;
         this.commander = commander;
-        seat = roles.seat();
+        context = roles.context();
         learner = roles.learner();
     }
 
-    void ask(long request, Target target) {
+    void propose(long request, TargetMembership target) {
         Configuration next = commander.stopSign().orElse(learner.configuration());
         boolean isBusy =
-                asked.isPresent()
-                        || answer.isPresent()
+                pending.isPresent()
+                        || response.isPresent()
                         || next.isSwitched()
                         || next.members().phase() != learner.members().phase();
         Optional<Refusal> refusal =
                 isBusy ? Optional.of(new Refusal.ChangeInProgress()) : whyNot(target);
-        if (refusal.isPresent()) seat.emit(new Effect.RefuseRequest(request, refusal.get()));
-        else asked = Optional.of(new Asked(request, target));
+        if (refusal.isPresent()) context.emit(new Effect.RefuseRequest(request, refusal.get()));
+        else pending = Optional.of(new PendingChange(request, target));
     }
 
-    private Optional<Refusal> whyNot(Target target) {
-        Optional<Refusal> unfit = target.whyNotFrom(learner.members());
-        if (unfit.isPresent()) return unfit;
+    private Optional<Refusal> whyNot(TargetMembership target) {
+        Optional<Refusal> invalid = target.whyNotFrom(learner.members());
+        if (invalid.isPresent()) return invalid;
         Members begun = learner.members().towards(target);
         // The first step may keep the voters that are gone, on the way to removing them.
         boolean isNoWorse = couldElect(firstStep(begun)) || !couldElect(learner.members());
@@ -80,7 +83,7 @@ final class Reconfiguration {
     /** Whether a quorum for phase 1 is up. New nodes count as up, because nothing else is known. */
     private boolean couldElect(Members members) {
         var up = new TreeSet<>(members.ids());
-        up.removeAll(peers.where(peer -> !peer.isHeard()));
+        up.removeAll(peers.where(peer -> !peer.isRecentlyActive()));
         return Quorums.of(members).isQuorum(Purpose.ELECT, up);
     }
 
@@ -95,40 +98,41 @@ final class Reconfiguration {
 
     /** The leadership has ended, and its callers were notified that the outcome is unknown. */
     void end() {
-        asked = Optional.empty();
-        answer = Optional.empty();
+        pending = Optional.empty();
+        response = Optional.empty();
     }
 
     /** Responds to the caller whose step is chosen. */
-    void answerIfChosen() {
-        if (answer.isEmpty() || commander.stopSign().isPresent()) return;
-        if (changesWriteQuorum && (learner.configuration().isSwitched() || !isLastStepKept()))
+    void respondIfChosen() {
+        if (response.isEmpty() || commander.stopSign().isPresent()) return;
+        if (changesWriteQuorum && (learner.configuration().isSwitched() || !isLastStepDurable()))
             return;
-        answer.ifPresent(seat::emit);
-        answer = Optional.empty();
+        response.ifPresent(context::emit);
+        response = Optional.empty();
     }
 
     /** Takes the next step, if there is one and the last is safe. */
     void advance() {
         if (commander.stopSign().isPresent()) return;
         Optional<Members> next = nextStep(learner.members());
-        if (next.isEmpty() || !isLastStepKept()) return;
+        if (next.isEmpty() || !isLastStepDurable()) return;
         commander.place(next.get().entry(commander.round, commander.placed() + 1));
-        if (asked.isEmpty()) return;
-        answer = Optional.of(new Effect.Reconfigured(asked.get().request(), commander.placed()));
+        if (pending.isEmpty()) return;
+        response =
+                Optional.of(new Effect.Reconfigured(pending.get().request(), commander.placed()));
         changesWriteQuorum = hasOtherWriteQuorum(next.get());
-        asked = Optional.empty();
+        pending = Optional.empty();
     }
 
-    private boolean isLastStepKept() {
+    private boolean isLastStepDurable() {
         long slot = learner.configuration().slot();
-        Set<NodeId> keepers = peers.where(peer -> peer.kept() >= slot);
-        if (roles.bookmark().kept() >= slot) keepers.add(seat.self);
-        return learner.quorums().isQuorum(Purpose.COMMIT, keepers);
+        Set<NodeId> durableOn = peers.where(peer -> peer.durableLearned() >= slot);
+        if (roles.commitRecorder().durable() >= slot) durableOn.add(context.self);
+        return learner.quorums().isQuorum(Purpose.COMMIT, durableOn);
     }
 
     private Optional<Members> nextStep(Members now) {
-        if (asked.isPresent()) return Optional.of(firstStep(now.towards(asked.get().target())));
+        if (pending.isPresent()) return Optional.of(firstStep(now.towards(pending.get().target())));
         if (learner.configuration().isSwitched()) return Optional.of(now.settled());
         Members known = now.withIncarnations(roles.incarnations().all());
         if (!known.equals(now)) return Optional.of(known);
@@ -137,7 +141,7 @@ final class Reconfiguration {
     }
 
     private boolean haveCaughtUp(Members members) {
-        Set<NodeId> ready = peers.selfAnd(Peer::keepsUp);
+        Set<NodeId> ready = peers.selfAnd(Progress::keepsUp);
         ready.addAll(members.voters());
         return ready.containsAll(members.nextVoters());
     }
@@ -155,8 +159,8 @@ final class Reconfiguration {
     }
 
     private static Member afterSwitch(Member it) {
-        Member.Standing now =
-                it.next() == Member.Standing.GONE ? Member.Standing.LEARNER : it.next();
+        Member.Suffrage now =
+                it.next() == Member.Suffrage.GONE ? Member.Suffrage.LEARNER : it.next();
         return new Member(it.id(), it.address(), it.incarnation(), now, it.next());
     }
 }

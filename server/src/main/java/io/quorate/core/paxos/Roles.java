@@ -1,51 +1,51 @@
 package io.quorate.core.paxos;
 
 import io.quorate.core.engine.Incarnations;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 /** The parts of a node that outlive every ballot. */
 record Roles(
-        Seat seat,
+        PaxosContext context,
         StableStorage storage,
-        Loyalty loyalty,
+        LeaderStickiness stickiness,
         Acceptor acceptor,
         Learner learner,
-        Bookmark bookmark,
-        Delivery delivery,
-        Mending mending,
+        CommitIndexRecorder commitRecorder,
+        ApplyQueue applyQueue,
+        JournalRepair repair,
         Incarnations incarnations) {
 
-    static Roles recover(Seat seat, Recovered recovered) {
-        var storage = new StableStorage(seat);
-        var loyalty = new Loyalty(seat, recovered.promise().quietNanos());
-        var acceptor = new Acceptor(storage, loyalty, recovered);
-        var learner = new Learner(seat, storage, acceptor.open, recovered);
-        var bookmark = new Bookmark(seat, storage, learner);
-        var delivery = new Delivery(seat, learner, recovered.base());
-        var mending = new Mending(seat, storage, bookmark, recovered);
+    static Roles recover(PaxosContext context, RecoveredState recovered) {
+        var storage = new StableStorage(context);
+        var stickiness = new LeaderStickiness(context, recovered.hardState().leasePromiseNanos());
+        var acceptor = new Acceptor(storage, stickiness, recovered);
+        var learner = new Learner(context, storage, acceptor.open, recovered);
+        var commitRecorder = new CommitIndexRecorder(context, storage, learner);
+        var applyQueue = new ApplyQueue(context, learner, recovered.base());
+        var repair = new JournalRepair(context, storage, commitRecorder, recovered);
         return new Roles(
-                seat,
+                context,
                 storage,
-                loyalty,
+                stickiness,
                 acceptor,
                 learner,
-                bookmark,
-                delivery,
-                mending,
+                commitRecorder,
+                applyQueue,
+                repair,
                 new Incarnations());
     }
 
     /** Called once, when the time is known. */
     void start() {
-        loyalty.start();
+        stickiness.start();
         acceptor.start();
-        bookmark.start();
-        mending.start();
+        commitRecorder.start();
+        repair.start();
     }
 
     /** Whether the disk or the state machine lags so far that the node takes no more values. */
     boolean isCongested() {
-        return delivery.isBehind()
-                || storage.backlogBytes() > seat.withinShare(seat.bounds.windowBytesMax());
+        return applyQueue.isBehind()
+                || storage.backlogBytes() > context.withinShare(context.bounds.windowBytesMax());
     }
 }

@@ -5,10 +5,19 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Membership.Purpose;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.Values;
-import io.quorate.core.paxos.PaxosMessage.Want;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.message.PromiseAssembler;
+import io.quorate.core.paxos.slot.Configuration;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.StoredValue;
+import io.quorate.core.paxos.slot.VoteRun;
+import io.quorate.core.paxos.synod.Ballot;
+import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.Synod;
+import io.quorate.core.paxos.synod.Vote;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,15 +36,15 @@ final class Scout {
 
     final Ballot ballot;
     private final Roles roles;
-    private final Seat seat;
+    private final PaxosContext context;
     private final Learner learner;
     private final Configuration configuration;
-    private final long inherits;
-    private final Retry retry;
-    private final TreeMap<NodeId, Report> reports = new TreeMap<>();
+    private final long transferRound;
+    private final RetryBackoff retry;
+    private final TreeMap<NodeId, PromiseAssembler> reports = new TreeMap<>();
 
     /** The reports that count. Once there is a quorum, later promises change nothing. */
-    private final TreeMap<NodeId, Report> quorum = new TreeMap<>();
+    private final TreeMap<NodeId, PromiseAssembler> quorum = new TreeMap<>();
 
     /** What the proposer must propose, for the slots after the learned ones. */
     private final ArrayDeque<Entry> bound = new ArrayDeque<>();
@@ -44,19 +53,20 @@ final class Scout {
     private List<Entry> fetched = List.of();
 
     /** The node's own promise is durable before a prepare leaves, so no restart repeats a round. */
-    Scout(Roles roles, Ballot ballot, long inherits) {
+    Scout(Roles roles, Ballot ballot, long transferRound) {
         this.roles = roles;
         this.ballot = ballot;
-        this.inherits = inherits;
-        seat = roles.seat();
+        this.transferRound = transferRound;
+        context = roles.context();
         learner = roles.learner();
         configuration = learner.configuration();
-        retry = new Retry(seat);
+        retry = new RetryBackoff(context);
         roles.acceptor().promise(ballot);
         long from = learner.learned() + 1;
-        for (NodeId voter : learner.members().voters()) reports.put(voter, new Report(from));
-        List<Run> own = roles.acceptor().open.runs(from, Integer.MAX_VALUE);
-        receive(seat.self, new Promise(ballot.round(), from, from - 1, own, false));
+        for (NodeId voter : learner.members().voters())
+            reports.put(voter, new PromiseAssembler(from));
+        List<VoteRun> own = roles.acceptor().open.runs(from, Integer.MAX_VALUE);
+        receive(context.self, new Promise(ballot.round(), from, from - 1, own, false));
     }
 
     /** Whether the node has learned of other members than those that this ballot has asked. */
@@ -65,27 +75,27 @@ final class Scout {
     }
 
     /** Takes a chunk of a promise, and returns whether it was new. */
-    boolean receive(NodeId from, Promise piece) {
-        Report report = reports.get(from);
-        if (piece.round() != ballot.round() || report == null || !quorum.isEmpty()) return false;
-        if (!report.add(piece)) return false;
+    boolean receive(NodeId from, Promise chunk) {
+        PromiseAssembler report = reports.get(from);
+        if (chunk.round() != ballot.round() || report == null || !quorum.isEmpty()) return false;
+        if (!report.add(chunk)) return false;
         prepare(from, report);
         return true;
     }
 
     /** Takes the values that another acceptor holds, and returns whether they were new. */
-    boolean receive(Values answer) {
-        if (answer.values().isEmpty()) return false;
-        Entry first = answer.values().getFirst();
+    boolean receive(Values response) {
+        if (response.values().isEmpty()) return false;
+        Entry first = response.values().getFirst();
         if (first.index() != nextSlot() || first.term() != originAt(first.index())) return false;
-        fetched = answer.values();
+        fetched = response.values();
         retry.reset();
         return true;
     }
 
-    private void prepare(NodeId voter, Report report) {
+    private void prepare(NodeId voter, PromiseAssembler report) {
         if (!report.isComplete())
-            seat.send(voter, new Prepare(ballot.round(), report.next(), inherits));
+            context.send(voter, new Prepare(ballot.round(), report.next(), transferRound));
     }
 
     /**
@@ -101,12 +111,16 @@ final class Scout {
             return Optional.empty();
         }
         while (!bound.isEmpty() && bound.peek().index() <= learner.learned()) bound.remove();
-        long top = quorum.values().stream().mapToLong(Report::top).max().orElseThrow();
+        long top =
+                quorum.values().stream()
+                        .mapToLong(PromiseAssembler::highestSlot)
+                        .max()
+                        .orElseThrow();
         for (long slot = nextSlot(); slot <= top; slot++) {
             var id = new LogId(originAt(slot), slot);
             Optional<Entry> value = valueOf(id);
             if (value.isEmpty()) {
-                if (retry.attempt()) want(id);
+                if (retry.attempt()) requestValue(id);
                 return Optional.empty();
             }
             bound.add(value.get());
@@ -134,14 +148,14 @@ final class Scout {
 
     private long originAt(long slot) {
         var votes = new ArrayList<Vote>(quorum.size());
-        for (Report report : quorum.values())
+        for (PromiseAssembler report : quorum.values())
             report.runAt(slot).ifPresent(run -> votes.add(run.vote()));
         return Synod.mustPropose(votes).map(Vote::origin).orElse(Filler.ORIGIN);
     }
 
     private Optional<Entry> valueOf(LogId id) {
         if (id.term() == Filler.ORIGIN) return Optional.of(Filler.at(id.index()));
-        return roles.acceptor().open.find(id).map(Held::value).or(() -> fetchedValueOf(id));
+        return roles.acceptor().open.find(id).map(StoredValue::value).or(() -> fetchedValueOf(id));
     }
 
     private Optional<Entry> fetchedValueOf(LogId id) {
@@ -150,11 +164,12 @@ final class Scout {
         return value.id().equals(id) ? Optional.of(value) : Optional.empty();
     }
 
-    private void want(LogId id) {
-        for (Map.Entry<NodeId, Report> holder : quorum.entrySet()) {
-            Optional<Run> run = holder.getValue().runAt(id.index());
+    private void requestValue(LogId id) {
+        for (Map.Entry<NodeId, PromiseAssembler> holder : quorum.entrySet()) {
+            Optional<VoteRun> run = holder.getValue().runAt(id.index());
             if (run.isEmpty() || run.get().vote().origin() != id.term()) continue;
-            seat.send(holder.getKey(), new Want(new Span(id.index(), run.get().slots().last())));
+            context.send(
+                    holder.getKey(), new Want(new SlotRange(id.index(), run.get().slots().last())));
             return;
         }
     }

@@ -2,9 +2,10 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.paxos.message.PaxosMessage;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,21 +19,21 @@ final class StableStorage {
 
     private record Write(long ticket, long sinceNanos, long bytes) {}
 
-    private final Seat seat;
+    private final PaxosContext context;
     private final ArrayDeque<Write> writes = new ArrayDeque<>();
     private final List<Effect.SendOnceDurable> messages = new ArrayList<>();
-    private List<Durable> records = new ArrayList<>();
+    private List<JournalRecord> records = new ArrayList<>();
     private long turnBytes;
     private long writingBytes;
     private long lastTicket;
     private long durableTicket;
 
-    StableStorage(Seat seat) {
-        this.seat = seat;
+    StableStorage(PaxosContext context) {
+        this.context = context;
     }
 
     /** Adds a record to the turn's write, and returns its ticket. */
-    long record(Durable record) {
+    long record(JournalRecord record) {
         records.add(record);
         return ticket();
     }
@@ -40,7 +41,7 @@ final class StableStorage {
     void write(List<Entry> values) {
         if (values.isEmpty()) return;
         for (Entry value : values) turnBytes += value.bytes();
-        record(new Durable.Written(values));
+        record(new JournalRecord.Written(values));
     }
 
     /** The ticket that covers everything recorded so far. */
@@ -58,19 +59,19 @@ final class StableStorage {
 
     /** Sends a message once everything recorded so far is durable. */
     void sendOnceDurable(NodeId to, PaxosMessage message) {
-        if (isDurable(ticket())) seat.send(to, message);
+        if (isDurable(ticket())) context.send(to, message);
         else messages.add(new Effect.SendOnceDurable(ticket(), to, message));
     }
 
     void turnEnds() {
         if (isWritingThisTurn()) {
-            seat.emit(new Effect.Persist(++lastTicket, records));
-            writes.add(new Write(lastTicket, seat.nowNanos(), turnBytes));
+            context.emit(new Effect.Persist(++lastTicket, records));
+            writes.add(new Write(lastTicket, context.nowNanos(), turnBytes));
             writingBytes += turnBytes;
             turnBytes = 0;
             records = new ArrayList<>();
         }
-        messages.forEach(seat::emit);
+        messages.forEach(context::emit);
         messages.clear();
     }
 
@@ -94,6 +95,7 @@ final class StableStorage {
     /** Whether a write has waited for its fsync for so many timeouts. */
     boolean isStalledFor(int timeouts) {
         return !writes.isEmpty()
-                && seat.hasCome(writes.peek().sinceNanos() + timeouts * seat.config.timeoutNanos());
+                && context.isDue(
+                        writes.peek().sinceNanos() + timeouts * context.config.timeoutNanos());
     }
 }

@@ -11,15 +11,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Zone-aware replica placement: chooses the nodes for a keyspace's copies. Each copy goes to a zone with the fewest copies so far.
+ * Zone-aware replica placement: chooses the nodes for a keyspace's copies. Each copy goes to a zone
+ * with the fewest copies so far.
  *
- * <p>Nodes are in a fixed cyclic order, and a seed only says where to begin. So all keyspaces together
- * use few different sets of nodes, and nodes that fail at once seldom hold all copies of one (Cidon
- * and others, Copysets, 2013).
+ * <p>Nodes are in a fixed cyclic order, and a seed only says where to begin. So all keyspaces
+ * together use few different sets of nodes, and nodes that fail at once seldom hold all copies of
+ * one (Cidon and others, Copysets, 2013).
  *
- * @param draw any number; different ones spread the keyspaces over the nodes
+ * @param seed any number; different ones spread the keyspaces over the nodes
  */
-public record Placement(Zones zones, int draw) {
+public record Placement(Zones zones, int seed) {
 
     /**
      * The nodes to add; fewer if too few are free.
@@ -49,12 +50,12 @@ public record Placement(Zones zones, int draw) {
         for (NodeId node : new TreeSet<>(nodes)) {
             byZone.computeIfAbsent(zones.of(node), _ -> new ArrayList<>()).add(node);
         }
-        List<List<NodeId>> circles = new ArrayList<>(byZone.values());
-        Collections.rotate(circles, draw);
+        List<List<NodeId>> zoneLists = new ArrayList<>(byZone.values());
+        Collections.rotate(zoneLists, seed);
         List<NodeId> ordered = new ArrayList<>();
-        for (List<NodeId> circle : circles) {
-            Collections.rotate(circle, Math.floorDiv(draw, circles.size()));
-            ordered.addAll(circle);
+        for (List<NodeId> zoneNodes : zoneLists) {
+            Collections.rotate(zoneNodes, Math.floorDiv(seed, zoneLists.size()));
+            ordered.addAll(zoneNodes);
         }
         return ordered;
     }

@@ -11,7 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The failure domains: which nodes may fail together, as those of one rack do. The nodes without a zone share one.
+ * The failure domains: which nodes may fail together, as those of one rack do. The nodes without a
+ * zone share one.
  *
  * @param byNode the zone of each node that has one
  */
@@ -35,10 +36,10 @@ public record Zones(SortedMap<NodeId, String> byNode) {
     }
 
     /** The zones of these members. A member that has reported no zone keeps its previous one. */
-    public Zones updated(Collection<NodeId> members, Map<NodeId, String> told) {
+    public Zones updated(Collection<NodeId> members, Map<NodeId, String> reported) {
         var next = new TreeMap<NodeId, String>();
         for (NodeId member : members) {
-            String zone = told.getOrDefault(member, of(member));
+            String zone = reported.getOrDefault(member, of(member));
             if (!zone.isEmpty()) next.put(member, zone);
         }
         return new Zones(next);
@@ -52,7 +53,7 @@ public record Zones(SortedMap<NodeId, String> byNode) {
         var zones = new TreeMap<NodeId, String>();
         for (int left = from.intVarint(); left > 0; left--) {
             String node = from.text();
-            if (!NodeId.isValid(node)) throw from.broken("has the invalid id " + node);
+            if (!NodeId.isValid(node)) throw from.malformed("has the invalid id " + node);
             zones.put(new NodeId(node), from.text());
         }
         return new Zones(zones);

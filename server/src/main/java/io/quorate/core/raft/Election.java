@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Leader election (section 5.2), with a pre-vote before each (thesis 9.6). Votes are refused while a
- * leader is live (thesis 4.2.3). Owns the election timer and the votes for this node.
+ * Leader election (section 5.2), with a pre-vote before each (thesis 9.6). Votes are refused while
+ * a leader is live (thesis 4.2.3). Owns the election timer and the votes for this node.
  */
 final class Election {
 
@@ -83,7 +83,7 @@ final class Election {
      * Gives the others the time that they need to elect one of them, because this node has
      * resigned.
      */
-    void letOthersFirst() {
+    void deferCampaign() {
         deadlineNanos = state.nowNanos() + RESIGNED_TIMEOUTS * state.config.electionTimeoutNanos();
     }
 
@@ -101,7 +101,7 @@ final class Election {
      * promises for leases.
      */
     void campaignSoon(String reason) {
-        if (isBound()) return;
+        if (isBoundByLease()) return;
         isLeaderLive = false;
         long range = state.config.closedDelayMaxNanos() - state.config.closedDelayMinNanos();
         long delay = state.config.closedDelayMinNanos() + random.nextLong(range);
@@ -110,7 +110,7 @@ final class Election {
     }
 
     /** A node that has stopped leading has no leader to wait for. */
-    void forgetLeader() {
+    void clearLeader() {
         state.blocksElection = false;
         isLeaderLive = false;
     }
@@ -119,10 +119,10 @@ final class Election {
      * A member says that this node was removed. The node must then not campaign, because that would
      * disturb the others.
      */
-    void toldRemoved(NodeId by) {
+    void markRemoved(NodeId by) {
         if (isRemoved) return;
         isRemoved = true;
-        state.outbox.note(new Event.Removed(by));
+        state.effects.note(new Event.Removed(by));
     }
 
     /** Whether no leader was heard from for as long as a voter waits before it campaigns. */
@@ -137,7 +137,7 @@ final class Election {
     boolean isDue() {
         return !state.isLeader()
                 && isOverdue()
-                && !state.word.binds(state.nowNanos())
+                && !state.leasePromise.binds(state.nowNanos())
                 && mayCampaign();
     }
 
@@ -145,14 +145,14 @@ final class Election {
     void arm(Alarm alarm) {
         if (!isOverdue()) alarm.at(deadlineNanos);
         else if (isDue() || state.leader().isPresent()) alarm.atOnce();
-        else alarm.ifAhead(state.word.bindsUntilNanos());
+        else alarm.ifAhead(state.leasePromise.bindsUntilNanos());
     }
 
     private boolean mayCampaign() {
-        if (state.unfit.contains(state.self)) return false;
-        return state.isCandidate()
+        if (state.unhealthy.contains(state.self)) return false;
+        return state.mayCampaign()
                 && !isRemoved
-                && !state.outbox.isDiskStalled(
+                && !state.effects.isDiskStalled(
                         state.nowNanos(), state.config.electionTimeoutNanos());
     }
 
@@ -163,14 +163,14 @@ final class Election {
      */
     boolean preVote() {
         waitForVotes(attempts++);
-        state.outbox.note(new Event.CampaignBegan(state.currentTerm() + 1, why));
+        state.effects.note(new Event.CampaignBegan(state.currentTerm() + 1, why));
         state.become(Role.PRE_CANDIDATE, Optional.empty());
         isLeaderLive = false;
         votes.clear();
         votes.add(state.self);
         if (isElected()) return true;
         var request = new PreVote(state.currentTerm() + 1, state.log.last());
-        for (NodeId voter : otherVoters()) state.outbox.send(voter, request);
+        for (NodeId voter : otherVoters()) state.effects.send(voter, request);
         return false;
     }
 
@@ -189,7 +189,7 @@ final class Election {
         state.enterTerm(state.currentTerm() + 1, Optional.of(state.self));
         state.become(Role.CANDIDATE, Optional.empty());
         votes.clear();
-        for (NodeId voter : otherVoters()) state.outbox.sendOnceDurable(voter, request);
+        for (NodeId voter : otherVoters()) state.effects.sendOnceDurable(voter, request);
     }
 
     /**
@@ -203,7 +203,7 @@ final class Election {
         boolean counts = term == state.currentTerm() && state.isLedBy(from) && mayCampaign();
         if (!counts) return false;
         why = from + " hands over";
-        state.outbox.note(new Event.CampaignBegan(state.currentTerm() + 1, why));
+        state.effects.note(new Event.CampaignBegan(state.currentTerm() + 1, why));
         campaign(new RequestVote(state.currentTerm() + 1, state.log.last(), true));
         return true;
     }
@@ -232,13 +232,13 @@ final class Election {
             state.blocksElection = true;
         boolean isGranted = denial.isEmpty();
         long term = isGranted ? request.term() : state.currentTerm();
-        state.outbox.send(from, new PreVoteReply(term, isGranted));
+        state.effects.send(from, new PreVoteReply(term, isGranted));
     }
 
     private Optional<Denial> whyNotPreVote(PreVote request) {
         if (request.term() <= state.currentTerm()) return Optional.of(Denial.TERM_HAS_PASSED);
         if (isSticky()) return Optional.of(Denial.LEADER_IS_LIVE);
-        if (state.mending.isUnderWay()) return Optional.of(Denial.VOTER_IS_MENDING);
+        if (state.repair.isUnderWay()) return Optional.of(Denial.VOTER_IS_MENDING);
         if (isAheadOf(request.lastLog())) return Optional.of(Denial.LOG_IS_BEHIND);
         return Optional.empty();
     }
@@ -250,14 +250,14 @@ final class Election {
             state.vote(from);
             resetTimer();
         }
-        state.outbox.sendOnceDurable(from, new RequestVoteReply(state.currentTerm(), isGranted));
+        state.effects.sendOnceDurable(from, new RequestVoteReply(state.currentTerm(), isGranted));
     }
 
     /** RequestVote RPC, receiver (Figure 2, sections 5.2 and 5.4.1). */
     private Optional<Denial> whyNotVote(NodeId candidate, RequestVote request) {
         if (request.term() < state.currentTerm()) return Optional.of(Denial.TERM_HAS_PASSED);
-        if (!isHeard(request)) return Optional.of(Denial.LEADER_IS_LIVE);
-        if (state.mending.isUnderWay()) return Optional.of(Denial.VOTER_IS_MENDING);
+        if (!isAdmitted(request)) return Optional.of(Denial.LEADER_IS_LIVE);
+        if (state.repair.isUnderWay()) return Optional.of(Denial.VOTER_IS_MENDING);
         if (votedForAnother(candidate)) return Optional.of(Denial.VOTE_IS_GIVEN);
         if (isAheadOf(request.lastLog())) return Optional.of(Denial.LOG_IS_BEHIND);
         return Optional.empty();
@@ -278,20 +278,20 @@ final class Election {
      */
     boolean isSticky() {
         if (state.isLeader()) return true;
-        return (isLeaderLive && isLeaderRecent()) || isBound();
+        return (isLeaderLive && isLeaderRecent()) || isBoundByLease();
     }
 
     /**
      * Whether a request for a vote counts. While a leader is live, only the request of its chosen
      * successor does.
      */
-    boolean isHeard(RequestVote request) {
-        return request.handedOver() || !isSticky();
+    boolean isAdmitted(RequestVote request) {
+        return request.isTransfer() || !isSticky();
     }
 
     /** Whether a leader may rely on this server's promise, whatever has happened since. */
-    private boolean isBound() {
-        return hasPromised() || state.word.binds(state.nowNanos());
+    private boolean isBoundByLease() {
+        return hasPromised() || state.leasePromise.binds(state.nowNanos());
     }
 
     /** With leases on, a leader relies on this server as soon as the server has heard from it. */
@@ -308,9 +308,9 @@ final class Election {
      * @return whether a campaign would succeed
      */
     boolean receive(NodeId from, PreVoteReply reply) {
-        boolean isAnswer =
+        boolean isResponse =
                 state.role() == Role.PRE_CANDIDATE && reply.term() == state.currentTerm() + 1;
-        if (!isAnswer || !reply.voteGranted()) return false;
+        if (!isResponse || !reply.voteGranted()) return false;
         votes.add(from);
         return isElected();
     }
@@ -319,8 +319,8 @@ final class Election {
      * @return whether this node is elected
      */
     boolean receive(NodeId from, RequestVoteReply reply) {
-        boolean isAnswer = state.role() == Role.CANDIDATE && reply.term() == state.currentTerm();
-        if (!isAnswer || !reply.voteGranted()) return false;
+        boolean isResponse = state.role() == Role.CANDIDATE && reply.term() == state.currentTerm();
+        if (!isResponse || !reply.voteGranted()) return false;
         votes.add(from);
         return isElected();
     }
@@ -331,7 +331,7 @@ final class Election {
      * @return whether this node is elected
      */
     boolean persisted() {
-        if (state.role() != Role.CANDIDATE || !state.isPromiseDurable()) return false;
+        if (state.role() != Role.CANDIDATE || !state.isHardStateDurable()) return false;
         votes.add(state.self);
         return isElected();
     }
@@ -340,18 +340,18 @@ final class Election {
      * Whether a later term in a message counts. A pre-vote and its grant name a term that no server
      * has entered yet, and a request for votes against a live leader is ignored (thesis 4.2.3).
      */
-    boolean bringsItsTerm(RaftMessage message) {
+    boolean updatesTerm(RaftMessage message) {
         return switch (message) {
             case PreVote preVote -> false;
             case PreVoteReply reply -> !reply.voteGranted();
-            case RequestVote request -> isHeard(request);
+            case RequestVote request -> isAdmitted(request);
             case RequestVoteReply reply -> true;
             case AppendEntries append -> true;
             case AppendEntriesReply reply -> true;
             case ReadIndex read -> true;
             case ReadIndexReply reply -> true;
             case TimeoutNow request -> true;
-            case Removed told -> false;
+            case Removed removed -> false;
         };
     }
 }

@@ -13,16 +13,17 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A follower's linearizable reads. The follower sends its leader a ReadIndex request (thesis 6.4), once for
- * all reads of a turn. Each request has its own context, so a response to an earlier request never
- * counts for it, even if that was before a restart.
+ * A follower's linearizable reads. The follower sends its leader a ReadIndex request (thesis 6.4),
+ * once for all reads of a turn. Each request has its own context, so a response to an earlier
+ * request never counts for it, even if that was before a restart.
  */
 final class FollowerReads {
 
-    private record Asked(NodeId leader, long context, List<Long> tickets, long deadlineNanos) {}
+    private record PendingRequest(
+            NodeId leader, long context, List<Long> tickets, long deadlineNanos) {}
 
     private final RaftState state;
-    private final ArrayDeque<Asked> asked = new ArrayDeque<>();
+    private final ArrayDeque<PendingRequest> pending = new ArrayDeque<>();
     private List<Long> arrived = new ArrayList<>();
     private long waiting;
     private long lastContext;
@@ -51,53 +52,53 @@ final class FollowerReads {
         if (arrived.isEmpty()) return;
         NodeId leader = state.leader().orElseThrow();
         long deadline = state.nowNanos() + state.config.electionTimeoutNanos();
-        asked.add(new Asked(leader, ++lastContext, arrived, deadline));
+        pending.add(new PendingRequest(leader, ++lastContext, arrived, deadline));
         arrived = new ArrayList<>();
-        state.outbox.send(leader, new ReadIndex(state.currentTerm(), lastContext));
+        state.effects.send(leader, new ReadIndex(state.currentTerm(), lastContext));
     }
 
     /** The leader responded in this term. */
     void receive(NodeId from, ReadIndexReply reply) {
-        for (Iterator<Asked> each = asked.iterator(); each.hasNext(); ) {
-            Asked request = each.next();
+        for (Iterator<PendingRequest> each = pending.iterator(); each.hasNext(); ) {
+            PendingRequest request = each.next();
             if (request.context() != reply.context() || !request.leader().equals(from)) continue;
             each.remove();
             waiting -= request.tickets().size();
-            for (long ticket : request.tickets()) answer(ticket, reply);
+            for (long ticket : request.tickets()) respond(ticket, reply);
             return;
         }
     }
 
-    private void answer(long ticket, ReadIndexReply reply) {
-        if (reply.confirmed()) state.outbox.add(new Effect.ServeRead(ticket, reply.index()));
+    private void respond(long ticket, ReadIndexReply reply) {
+        if (reply.confirmed()) state.effects.add(new Effect.ServeRead(ticket, reply.index()));
         else refuse(ticket, new Refusal.NotConfirmed());
     }
 
     /** Ends requests that have timed out, because the request or its response was lost. */
     void tick() {
-        while (!asked.isEmpty() && state.nowNanos() - asked.peekFirst().deadlineNanos() >= 0) {
-            Asked late = asked.removeFirst();
+        while (!pending.isEmpty() && state.nowNanos() - pending.peekFirst().deadlineNanos() >= 0) {
+            PendingRequest late = pending.removeFirst();
             waiting -= late.tickets().size();
             for (long ticket : late.tickets()) refuse(ticket, new Refusal.NotConfirmed());
         }
     }
 
     void arm(Alarm alarm) {
-        if (!asked.isEmpty()) alarm.at(asked.peekFirst().deadlineNanos());
+        if (!pending.isEmpty()) alarm.at(pending.peekFirst().deadlineNanos());
     }
 
     /** Fails all requests, because the leader cannot be reached or has stopped leading. */
-    void giveUp() {
-        for (Asked request : asked) {
+    void failAll() {
+        for (PendingRequest request : pending) {
             for (long ticket : request.tickets()) refuse(ticket, new Refusal.NotConfirmed());
         }
         for (long ticket : arrived) refuse(ticket, new Refusal.NotConfirmed());
-        asked.clear();
+        pending.clear();
         arrived.clear();
         waiting = 0;
     }
 
     private void refuse(long ticket, Refusal refusal) {
-        state.outbox.add(new Effect.RefuseRead(ticket, refusal));
+        state.effects.add(new Effect.RefuseRead(ticket, refusal));
     }
 }

@@ -24,7 +24,7 @@ final class Inflight {
     }
 
     /** Whether another message may leave. One is always allowed if none is in flight. */
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return count == 0 || (count < sizes.length && bytes < bytesMax);
     }
 
@@ -45,7 +45,7 @@ final class Inflight {
     }
 
     /** The messages that end at or before this index have arrived. */
-    void arrived(long matchIndex) {
+    void freeThrough(long matchIndex) {
         while (count > 0 && lastIndexes[head] <= matchIndex) {
             bytes -= sizes[head];
             head = (head + 1) % sizes.length;

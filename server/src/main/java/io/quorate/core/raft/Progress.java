@@ -9,8 +9,8 @@ import io.quorate.core.engine.LogId;
  * and the messages in flight.
  *
  * <p>As long as the leader does not know where the logs agree, it probes with one message at a
- * time. Then it replicates, and sends ahead without waiting for responses. If the journal has dropped
- * the entries that the follower needs, the follower gets a snapshot.
+ * time. Then it replicates, and sends ahead without waiting for responses. If the journal has
+ * dropped the entries that the follower needs, the follower gets a snapshot.
  */
 final class Progress {
 
@@ -102,14 +102,14 @@ final class Progress {
         return promisedUntilNanos;
     }
 
-    void promises(long untilNanos) {
+    void extendPromise(long untilNanos) {
         if (untilNanos - promisedUntilNanos > 0) promisedUntilNanos = untilNanos;
     }
 
     boolean mayBeSentEntries() {
         return switch (mode) {
             case PROBE -> inflight.isEmpty();
-            case REPLICATE -> inflight.hasRoom();
+            case REPLICATE -> inflight.hasCapacity();
             case SNAPSHOT -> false;
         };
     }
@@ -119,7 +119,7 @@ final class Progress {
     }
 
     /** Sets the alarm to the first moment at which {@link #hasWaitedLongerThan} holds. */
-    void armRepeat(Alarm alarm, long nanos) {
+    void armRetransmit(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
 
@@ -137,7 +137,7 @@ final class Progress {
         if (mode == Mode.REPLICATE) nextIndex = lastIndex + 1;
     }
 
-    void heard(long nowNanos, long round) {
+    void responded(long nowNanos, long round) {
         heardAtNanos = nowNanos;
         ackedRound = Math.max(ackedRound, round);
     }
@@ -151,7 +151,7 @@ final class Progress {
         if (index <= matchIndex) return;
         matchIndex = index;
         waitingSinceNanos = nowNanos;
-        inflight.arrived(index);
+        inflight.freeThrough(index);
         if (mode == Mode.SNAPSHOT) probeFrom(index + 1);
         if (mode == Mode.PROBE && index >= nextIndex - 1 && inflight.isEmpty()) {
             mode = Mode.REPLICATE;
@@ -205,7 +205,7 @@ final class Progress {
     }
 
     /** Whether a rejection is current. Repeated and late ones must have no effect. */
-    boolean isNews(long rejectedIndex) {
+    boolean isFreshRejection(long rejectedIndex) {
         return switch (mode) {
             case PROBE -> rejectedIndex == nextIndex - 1 && rejectedIndex > matchIndex;
             case REPLICATE -> rejectedIndex > matchIndex;
@@ -230,7 +230,7 @@ final class Progress {
     }
 
     /** The bytes in flight to the follower, with those that are being read for it. */
-    long underwayBytes() {
+    long inflightBytes() {
         return inflight.bytes() + (fetchTicket == NO_TICKET ? 0 : fetchBytes);
     }
 

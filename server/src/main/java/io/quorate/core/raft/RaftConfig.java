@@ -40,8 +40,7 @@ public record RaftConfig(
      * Limits on what an engine holds and sends.
      *
      * @param inflightMessagesMax AppendEntries with entries in flight to one follower
-     * @param inflightBytesMax bytes in flight to one follower; a single message is always
-     *     allowed
+     * @param inflightBytesMax bytes in flight to one follower; a single message is always allowed
      * @param appendBytesMax bytes of one AppendEntries; a single entry is always allowed
      * @param entryBytesMax bytes of one command; less than the transport's largest message
      * @param unappliedBytesMax bytes that the leader has proposed and not applied; beyond it, it

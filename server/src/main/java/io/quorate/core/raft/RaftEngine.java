@@ -3,10 +3,10 @@ package io.quorate.core.raft;
 import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.Input;
@@ -14,9 +14,9 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
@@ -46,21 +46,22 @@ public final class RaftEngine implements Engine {
     private static final int DISK_TIMEOUTS = 2;
 
     private final RaftState state;
-    private final RaftBearings bearings;
+    private final RaftView view;
     private final Election election;
-    private final Commitment commitment;
-    private final Following following;
+    private final CommitTracker commitTracker;
+    private final Follower follower;
     private final FollowerReads followerReads;
     private final Replication replication;
     private final Reconfiguration reconfiguration;
-    private final Transfer transfer;
-    private final Lease lease;
+    private final LeadershipTransfer transfer;
+    private final LeaderLease lease;
     private final ReadRounds readRounds;
-    private final Proposing proposing;
+    private final ProposalAppender appender;
     private boolean isStarted;
 
     /** The only engine of its node. */
-    public RaftEngine(RaftConfig config, NodeId self, Recovered recovered, RandomGenerator random) {
+    public RaftEngine(
+            RaftConfig config, NodeId self, RecoveredState recovered, RandomGenerator random) {
         this(config, self, recovered, random, LogMemory.defaults());
     }
 
@@ -72,21 +73,21 @@ public final class RaftEngine implements Engine {
     public RaftEngine(
             RaftConfig config,
             NodeId self,
-            Recovered recovered,
+            RecoveredState recovered,
             RandomGenerator random,
             LogMemory memory) {
         state = new RaftState(config, self, recovered, memory);
-        bearings = new RaftBearings(state);
+        view = new RaftView(state);
         election = new Election(state, random);
-        commitment = new Commitment(state);
-        following = new Following(state, commitment);
+        commitTracker = new CommitTracker(state);
+        follower = new Follower(state, commitTracker);
         followerReads = new FollowerReads(state, random.nextLong());
         replication = new Replication(state);
         reconfiguration = new Reconfiguration(state, replication);
-        transfer = new Transfer(state, replication);
-        lease = new Lease(state, replication, transfer);
+        transfer = new LeadershipTransfer(state, replication);
+        lease = new LeaderLease(state, replication, transfer);
         readRounds = new ReadRounds(state, lease);
-        proposing = new Proposing(state, transfer);
+        appender = new ProposalAppender(state, transfer);
     }
 
     @Override
@@ -94,8 +95,8 @@ public final class RaftEngine implements Engine {
         var alarm = new Alarm(state.nowNanos());
         followerReads.arm(alarm);
         transfer.arm(alarm);
-        commitment.arm(alarm);
-        state.commitRecord.arm(alarm);
+        commitTracker.arm(alarm);
+        state.commitRecorder.arm(alarm);
         readRounds.arm(alarm);
         if (state.isLeader()) replication.arm(alarm);
         else election.arm(alarm);
@@ -103,13 +104,13 @@ public final class RaftEngine implements Engine {
     }
 
     @Override
-    public Bearings bearings() {
-        return bearings;
+    public EngineView view() {
+        return view;
     }
 
     @Override
     public EngineStatus status() {
-        return bearings.copy(replication);
+        return view.copy(replication);
     }
 
     @Override
@@ -123,35 +124,37 @@ public final class RaftEngine implements Engine {
         switch (input) {
             case Input.Tick() -> tick();
             case Input.Received(NodeId from, PeerMessage message) -> receive(from, message);
-            case Input.Propose propose -> proposing.propose(propose.proposals());
+            case Input.Propose propose -> appender.propose(propose.proposals());
             case Input.Read(long ticket) -> read(ticket);
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long index) -> applied(index);
-            case Input.StateGivenUp() -> commitment.stateGivenUp();
+            case Input.StateDiscarded() -> commitTracker.stateDiscarded();
             case Input.Fetched(long ticket, List<Entry> entries) -> fetched(ticket, entries);
             case Input.SnapshotEnded(NodeId to, Optional<LogId> base) ->
                     replication.snapshotEnded(to, base);
             case Input.SnapshotInstalled(LogId base, Members members) ->
                     snapshotInstalled(base, members);
-            case Input.Met(NodeId node, long incarnation) -> reconfiguration.met(node, incarnation);
+            case Input.NodeIdentified(NodeId node, long incarnation) ->
+                    reconfiguration.nodeIdentified(node, incarnation);
             case Input.ConnectionClosed(NodeId peer) -> connectionClosed(peer);
-            case Input.Reconfigure(long request, Target target) -> reconfigure(request, target);
+            case Input.Reconfigure(long request, TargetMembership target) ->
+                    reconfigure(request, target);
             case Input.TransferLeadership(long request, Optional<NodeId> to) ->
                     transfer.begin(request, to);
-            case Input.Unfit(var nodes) -> state.unfit = nodes;
+            case Input.Unhealthy(var nodes) -> state.unhealthy = nodes;
             case Input.Resign() -> resign();
-            case Input.Founded() -> election.campaignSoon("the group is new");
+            case Input.GroupCreated() -> election.campaignSoon("the group is new");
             case Input.TurnEnds() -> turnEnds();
         }
-        return state.outbox.drain();
+        return state.effects.drain();
     }
 
     private void start() {
         isStarted = true;
-        state.word.begin(state.nowNanos());
+        state.leasePromise.begin(state.nowNanos());
         election.start();
-        if (state.mending.isUnderWay()) {
-            state.outbox.note(new Event.HoleFound(state.currentTerm(), state.log.last()));
+        if (state.repair.isUnderWay()) {
+            state.effects.note(new Event.HoleFound(state.currentTerm(), state.log.last()));
         }
     }
 
@@ -160,10 +163,10 @@ public final class RaftEngine implements Engine {
         transfer.tick();
         if (state.isLeader()) checkLeadership();
         if (!election.isDue()) {
-            if (election.isOverdue()) forgetSilentLeader();
+            if (election.isOverdue()) clearSilentLeader();
             return;
         }
-        followerReads.giveUp();
+        followerReads.failAll();
         if (election.preVote()) election.campaign();
     }
 
@@ -171,98 +174,98 @@ public final class RaftEngine implements Engine {
      * Clears a leader that this node has not heard from. A node that never campaigns would
      * otherwise send its callers to that leader for ever.
      */
-    private void forgetSilentLeader() {
+    private void clearSilentLeader() {
         if (state.isLeader() || state.leader().isEmpty()) return;
-        followerReads.giveUp();
+        followerReads.failAll();
         state.become(Role.FOLLOWER, Optional.empty());
     }
 
     /**
-     * Steps down if the leader hears from no quorum or its disk stalls, because the others
-     * would elect a better one.
+     * Steps down if the leader hears from no quorum or its disk stalls, because the others would
+     * elect a better one.
      */
     private void checkLeadership() {
         long diskTimeout = DISK_TIMEOUTS * state.config.electionTimeoutNanos();
-        if (!replication.hearsQuorum()) {
+        if (!replication.isQuorumActive()) {
             stepDown("no quorum answers");
-        } else if (state.outbox.isDiskStalled(state.nowNanos(), diskTimeout)) {
+        } else if (state.effects.isDiskStalled(state.nowNanos(), diskTimeout)) {
             stepDown("its disk does not answer");
-        } else if (reconfiguration.hasBegun() && reconfiguration.isToStepDown()) {
-            transfer.abdicate();
+        } else if (reconfiguration.hasBegun() && reconfiguration.mustStepDown()) {
+            transfer.transferAtOnce();
             stepDown("it is not a voter any more");
         }
     }
 
-    private void reconfigure(long request, Target target) {
-        Optional<NodeId> heir = transfer.heir();
-        if (heir.isEmpty()) {
+    private void reconfigure(long request, TargetMembership target) {
+        Optional<NodeId> transferee = transfer.transferee();
+        if (transferee.isEmpty()) {
             reconfiguration.propose(request, target);
         } else {
-            var refusal = new Refusal.HandingOver(heir.get());
-            state.outbox.add(new Effect.RefuseRequest(request, refusal));
+            var refusal = new Refusal.TransferInProgress(transferee.get());
+            state.effects.add(new Effect.RefuseRequest(request, refusal));
         }
     }
 
     private void resign() {
         if (!state.isLeader() || !replication.canDecideWithoutSelf()) return;
         stepDown("nobody took over from it");
-        election.letOthersFirst();
+        election.deferCampaign();
     }
 
     private void applied(long index) {
-        commitment.applied(index);
-        if (state.isLeader()) transfer.tellWhenDue();
+        commitTracker.applied(index);
+        if (state.isLeader()) transfer.sendTimeoutNowWhenDue();
         if (state.isLeader() && !state.isVoter()) checkLeadership();
     }
 
     private void read(long ticket) {
-        if (state.isLeader()) readRounds.readHere(ticket);
+        if (state.isLeader()) readRounds.readLocal(ticket);
         else followerReads.read(ticket);
     }
 
     private void persisted(long ticket) {
-        state.outbox.persisted(ticket);
+        state.effects.persisted(ticket);
         state.log.persisted(ticket);
-        if (election.persisted()) lead();
+        if (election.persisted()) becomeLeader();
     }
 
     private void fetched(long ticket, List<Entry> entries) {
-        if (commitment.fetched(ticket, entries)) return;
-        replication.fetched(ticket, entries, readRounds.lastRound(), commitment.heldByAll());
+        if (commitTracker.fetched(ticket, entries)) return;
+        replication.fetched(ticket, entries, readRounds.lastRound(), commitTracker.heldByAll());
     }
 
     private void connectionClosed(NodeId peer) {
         replication.connectionClosed(peer);
         if (!state.isLedBy(peer)) return;
-        followerReads.giveUp();
+        followerReads.failAll();
         election.campaignSoon("the leader's connection closed");
     }
 
     private void turnEnds() {
         if (state.isLeader()) {
-            commitment.advanceAsLeader(replication);
+            commitTracker.advanceAsLeader(replication);
             if (!transfer.isUnderWay()) reconfiguration.turnEnds();
             readRounds.beginRound();
-            replication.turnEnds(readRounds.lastRound(), commitment.heldByAll());
+            replication.turnEnds(readRounds.lastRound(), commitTracker.heldByAll());
             readRounds.confirm(replication);
-            transfer.tellWhenDue();
+            transfer.sendTimeoutNowWhenDue();
         } else {
-            following.turnEnds();
+            follower.turnEnds();
             followerReads.turnEnds();
         }
-        state.mend();
+        state.finishRepair();
         state.flush();
-        commitment.turnEnds();
+        commitTracker.turnEnds();
     }
 
     private void receive(NodeId from, PeerMessage message) {
-        Optional<String> malformed = Validity.whyMalformed(state, from, message);
+        Optional<String> malformed = MessageValidator.whyMalformed(state, from, message);
         if (malformed.isPresent()) {
-            state.outbox.note(new Event.MalformedMessage(from, malformed.get()));
+            state.effects.note(new Event.MalformedMessage(from, malformed.get()));
         } else if (state.memberships.committed().isRemoved(from)) {
-            answerRemoved(from, message);
+            respondToRemoved(from, message);
         } else if (message instanceof RaftMessage raft) {
-            keepTermRule(from, raft);
+            applyTermRule(from, raft);
             dispatch(from, raft);
         }
     }
@@ -271,29 +274,30 @@ public final class RaftEngine implements Engine {
      * Ignores a removed server's message. If the message asks for something, the response says that
      * the server was removed.
      */
-    private void answerRemoved(NodeId from, PeerMessage message) {
+    private void respondToRemoved(NodeId from, PeerMessage message) {
         boolean isRequest =
                 message instanceof PreVote
                         || message instanceof RequestVote
                         || message instanceof AppendEntries
                         || message instanceof ReadIndex;
-        if (isRequest) state.outbox.send(from, new Removed(state.currentTerm()));
+        if (isRequest) state.effects.send(from, new Removed(state.currentTerm()));
     }
 
     /**
      * "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
      * follower" (Figure 2, all servers).
      */
-    private void keepTermRule(NodeId from, RaftMessage message) {
-        boolean counts = election.bringsItsTerm(message);
-        if (counts && message.term() > state.currentTerm()) followInto(message.term(), from.name());
+    private void applyTermRule(NodeId from, RaftMessage message) {
+        boolean counts = election.updatesTerm(message);
+        if (counts && message.term() > state.currentTerm())
+            becomeFollower(message.term(), from.name());
     }
 
-    private void followInto(long term, String who) {
+    private void becomeFollower(long term, String who) {
         if (state.isLeader()) stepDown(who + " is in term " + term);
-        followerReads.giveUp();
+        followerReads.failAll();
         state.enterTerm(term, Optional.empty());
-        election.forgetLeader();
+        election.clearLeader();
         state.become(Role.FOLLOWER, Optional.empty());
     }
 
@@ -313,10 +317,10 @@ public final class RaftEngine implements Engine {
                 isSame || base.index() > state.commitIndex(),
                 "a snapshot up to %s was installed, and another entry is committed there",
                 base);
-        if (base.term() > state.currentTerm()) followInto(base.term(), "a snapshot");
+        if (base.term() > state.currentTerm()) becomeFollower(base.term(), "a snapshot");
         state.log.rebase(base);
         state.rebaseMembers(base.index(), members);
-        commitment.rebased(base.index());
+        commitTracker.rebased(base.index());
     }
 
     private void dispatch(NodeId from, RaftMessage message) {
@@ -327,7 +331,7 @@ public final class RaftEngine implements Engine {
             }
             case RequestVote request -> election.receive(from, request);
             case RequestVoteReply reply -> {
-                if (election.receive(from, reply)) lead();
+                if (election.receive(from, reply)) becomeLeader();
             }
             case AppendEntries append -> receive(from, append);
             case AppendEntriesReply reply -> {
@@ -336,10 +340,10 @@ public final class RaftEngine implements Engine {
             case ReadIndex request -> receive(from, request);
             case ReadIndexReply reply -> followerReads.receive(from, reply);
             case TimeoutNow request -> {
-                if (election.receiveTimeoutNow(from, request.term())) followerReads.giveUp();
+                if (election.receiveTimeoutNow(from, request.term())) followerReads.failAll();
             }
-            case Removed told -> {
-                if (state.members().find(from).isPresent()) election.toldRemoved(from);
+            case Removed removed -> {
+                if (state.members().find(from).isPresent()) election.markRemoved(from);
             }
         }
     }
@@ -351,20 +355,20 @@ public final class RaftEngine implements Engine {
     /** AppendEntries RPC, receiver (Figure 2), rule 1. The sender becomes the known leader. */
     private void receive(NodeId from, AppendEntries append) {
         if (append.term() < state.currentTerm()) {
-            following.refusePassedTerm(from);
+            follower.rejectStaleTerm(from);
             return;
         }
         state.become(Role.FOLLOWER, Optional.of(from));
         transfer.leaderKnown(from);
         election.heardFromLeader();
-        following.receive(from, append);
+        follower.receive(from, append);
     }
 
     private void receive(NodeId from, ReadIndex request) {
         if (state.isLeader() && request.term() == state.currentTerm()) {
-            readRounds.readThere(from, request.context());
+            readRounds.readRemote(from, request.context());
         } else {
-            state.outbox.send(
+            state.effects.send(
                     from,
                     new RaftMessage.ReadIndexReply(
                             state.currentTerm(), request.context(), false, 0));
@@ -375,7 +379,7 @@ public final class RaftEngine implements Engine {
      * "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure 2,
      * leaders); a no-op of the new term goes with it (section 8).
      */
-    private void lead() {
+    private void becomeLeader() {
         state.become(Role.LEADER, Optional.of(state.self));
         replication.begin();
         long noOpIndex = state.log.lastIndex() + 1;
@@ -385,14 +389,14 @@ public final class RaftEngine implements Engine {
     }
 
     private void stepDown(String why) {
-        state.outbox.note(new Event.SteppedDown(state.currentTerm(), why));
+        state.effects.note(new Event.SteppedDown(state.currentTerm(), why));
         readRounds.end();
         reconfiguration.end();
         transfer.end();
         replication.end();
-        election.forgetLeader();
+        election.clearLeader();
         election.resetTimer();
         state.become(Role.FOLLOWER, Optional.empty());
-        state.outbox.add(new Effect.LeadershipEnded());
+        state.effects.add(new Effect.LeadershipEnded());
     }
 }

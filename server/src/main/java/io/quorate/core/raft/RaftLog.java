@@ -1,10 +1,10 @@
 package io.quorate.core.raft;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -17,15 +17,15 @@ import java.util.Optional;
  * which entries were passed to the disk, which are durable, and which are applied. Applied entries
  * may leave the memory from the front. So may durable ones while nothing can be applied.
  *
- * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}. So an entry
- * needs no allocation.
+ * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}. So
+ * an entry needs no allocation.
  */
 final class RaftLog {
 
     /** A range of the log. */
     record Slice(long from, long to, int bytes, List<Entry> entries) {}
 
-    private record Handed(long ticket, long lastIndex) {}
+    private record PendingWrite(long ticket, long lastIndex) {}
 
     private static final int CAPACITY_MIN = 1024;
 
@@ -34,7 +34,7 @@ final class RaftLog {
     private LogId last;
 
     /** The entries that are neither applied nor in memory. They end with the base. */
-    private final Unloaded unloaded;
+    private final UnloadedEntries unloaded;
 
     private long durableIndex;
     private long appliedIndex;
@@ -42,34 +42,34 @@ final class RaftLog {
     private long cachedBytes;
 
     /** The first index that was not submitted to the disk yet. */
-    private long unhandedFrom;
+    private long unsubmittedFrom;
 
     /** Where the log on disk has to be truncated before the next write; 0 if nowhere. */
-    private long cutFrom;
+    private long truncateFrom;
 
     /** The entry after which the log on disk has to begin anew before the next write, if any. */
     private Optional<LogId> diskBase = Optional.empty();
 
-    private final ArrayDeque<Handed> handed = new ArrayDeque<>();
+    private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
     private Slice lastSlice;
 
-    RaftLog(Recovered recovered) {
+    RaftLog(RecoveredState recovered) {
         base = recovered.base();
-        unloaded = new Unloaded(base);
+        unloaded = new UnloadedEntries(base);
         appliedIndex = base.index();
         for (LogId ofTerm : recovered.skipped().lastOfTerms()) {
             unloaded.add(ofTerm);
             base = ofTerm;
         }
         last = base;
-        unhandedFrom = base.index() + 1;
+        unsubmittedFrom = base.index() + 1;
         if (recovered.tailFollows()) {
             for (Entry entry : recovered.tail()) append(entry);
         } else {
             diskBase = Optional.of(base);
         }
         durableIndex = last.index();
-        unhandedFrom = last.index() + 1;
+        unsubmittedFrom = last.index() + 1;
     }
 
     LogId last() {
@@ -178,22 +178,22 @@ final class RaftLog {
             base = last;
         }
         lastSlice = null;
-        if (from < unhandedFrom) {
-            cutFrom = cutFrom == 0 ? from : Math.min(cutFrom, from);
-            unhandedFrom = from;
+        if (from < unsubmittedFrom) {
+            truncateFrom = truncateFrom == 0 ? from : Math.min(truncateFrom, from);
+            unsubmittedFrom = from;
         }
         durableIndex = Math.min(durableIndex, from - 1);
-        clampHanded(from - 1);
+        clampPendingWrites(from - 1);
     }
 
     /** Earlier persists beyond an index do not belong to the log any more. */
-    private void clampHanded(long index) {
-        var clamped = new ArrayDeque<Handed>(handed.size());
-        for (Handed write : handed) {
-            clamped.add(new Handed(write.ticket(), Math.min(write.lastIndex(), index)));
+    private void clampPendingWrites(long index) {
+        var clamped = new ArrayDeque<PendingWrite>(pendingWrites.size());
+        for (PendingWrite write : pendingWrites) {
+            clamped.add(new PendingWrite(write.ticket(), Math.min(write.lastIndex(), index)));
         }
-        handed.clear();
-        handed.addAll(clamped);
+        pendingWrites.clear();
+        pendingWrites.addAll(clamped);
     }
 
     /**
@@ -207,11 +207,11 @@ final class RaftLog {
         lastSlice = null;
         if (isHere) {
             while (base.index() < to.index()) dropFirst();
-            unloaded.beginBehind(to);
+            unloaded.beginAfter(to);
             appliedIndex = to.index();
             durableIndex = Math.max(durableIndex, to.index());
             // Entries after the base were not passed to the disk either, so the disk loses nothing.
-            if (unhandedFrom <= to.index()) rebaseDisk(to);
+            if (unsubmittedFrom <= to.index()) rebaseDisk(to);
         } else {
             Arrays.fill(ring, null);
             unloaded.endWith(unloaded.before());
@@ -226,10 +226,10 @@ final class RaftLog {
 
     private void rebaseDisk(LogId to) {
         diskBase = Optional.of(to);
-        cutFrom = 0;
-        unhandedFrom = to.index() + 1;
+        truncateFrom = 0;
+        unsubmittedFrom = to.index() + 1;
         durableIndex = to.index();
-        clampHanded(to.index());
+        clampPendingWrites(to.index());
     }
 
     private void dropFirst() {
@@ -255,38 +255,38 @@ final class RaftLog {
      */
     void unload(long bytesMax) {
         while (cachedBytes > bytesMax && base.index() < durableIndex) {
-            if (unloaded.isEmpty()) unloaded.beginBehind(base);
+            if (unloaded.isEmpty()) unloaded.beginAfter(base);
             dropFirst();
             if (base.index() > appliedIndex) unloaded.add(base);
         }
     }
 
     /** Whether there are changes that were not submitted to the disk yet. */
-    boolean hasUnhanded() {
-        return diskBase.isPresent() || cutFrom != 0 || unhandedFrom <= last.index();
+    boolean hasUnsubmitted() {
+        return diskBase.isPresent() || truncateFrom != 0 || unsubmittedFrom <= last.index();
     }
 
     /** Adds the changes that were not submitted to the disk yet. */
-    void takeUnhanded(List<Durable> records) {
-        if (diskBase.isPresent()) records.add(new Durable.Rebased(diskBase.get()));
-        if (cutFrom != 0) records.add(new Durable.Truncated(cutFrom));
-        if (unhandedFrom <= last.index()) {
-            records.add(new Durable.Written(slice(unhandedFrom, last.index()).entries()));
+    void takeUnsubmitted(List<JournalRecord> records) {
+        if (diskBase.isPresent()) records.add(new JournalRecord.Rebased(diskBase.get()));
+        if (truncateFrom != 0) records.add(new JournalRecord.Truncated(truncateFrom));
+        if (unsubmittedFrom <= last.index()) {
+            records.add(new JournalRecord.Written(slice(unsubmittedFrom, last.index()).entries()));
         }
         diskBase = Optional.empty();
-        cutFrom = 0;
-        unhandedFrom = last.index() + 1;
+        truncateFrom = 0;
+        unsubmittedFrom = last.index() + 1;
     }
 
     /** Assigns a ticket to the changes that were taken last. */
-    void handedUnder(long ticket) {
-        handed.add(new Handed(ticket, last.index()));
+    void submittedUnder(long ticket) {
+        pendingWrites.add(new PendingWrite(ticket, last.index()));
     }
 
     /** Everything up to this ticket is durable. */
     void persisted(long ticket) {
-        while (!handed.isEmpty() && handed.peekFirst().ticket() <= ticket) {
-            durableIndex = Math.max(durableIndex, handed.removeFirst().lastIndex());
+        while (!pendingWrites.isEmpty() && pendingWrites.peekFirst().ticket() <= ticket) {
+            durableIndex = Math.max(durableIndex, pendingWrites.removeFirst().lastIndex());
         }
     }
 
@@ -297,7 +297,7 @@ final class RaftLog {
      */
     long applied(long index) {
         long bytes = bytes(appliedIndex + 1, index);
-        if (!unloaded.isEmpty()) unloaded.beginBehind(idAt(index));
+        if (!unloaded.isEmpty()) unloaded.beginAfter(idAt(index));
         unappliedBytes -= bytes;
         appliedIndex = index;
         return bytes;

@@ -41,10 +41,10 @@ public sealed interface RaftMessage extends PeerMessage {
     /**
      * RequestVote RPC, arguments (Figure 2).
      *
-     * @param handedOver whether the leader of the last term wants the sender to lead. The receiver
+     * @param isTransfer whether the leader of the last term wants the sender to lead. The receiver
      *     then votes although that leader is live (thesis 4.2.3)
      */
-    record RequestVote(long term, LogId lastLog, boolean handedOver) implements RaftMessage {
+    record RequestVote(long term, LogId lastLog, boolean isTransfer) implements RaftMessage {
 
         RequestVote(long term, LogId lastLog) {
             this(term, lastLog, false);
@@ -90,7 +90,8 @@ public sealed interface RaftMessage extends PeerMessage {
      *     message was of a term that has passed
      * @param agreement if not successful: the last entry here, at or before the rejected index,
      *     whose term is not above the rejected one: nothing after it can agree
-     * @param promiseNanos for how long, from the message that is acknowledged, the sender elects nobody except the target of a leadership transfer; 0 if it promises nothing
+     * @param promiseNanos for how long, from the message that is acknowledged, the sender elects
+     *     nobody except the target of a leadership transfer; 0 if it promises nothing
      */
     record AppendEntriesReply(
             long term,

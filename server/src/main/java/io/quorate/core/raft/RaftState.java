@@ -3,15 +3,15 @@ package io.quorate.core.raft;
 import io.quorate.core.Alarm;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,9 @@ import java.util.TreeSet;
 
 /**
  * The state of a server (Figure 2). currentTerm, votedFor and the log survive a crash. The role and
- * the known leader do not, and commitIndex only as of its last {@link CommitRecord}. The methods
- * make small steps that keep the rules of each variable. Other classes decide which step to take.
+ * the known leader do not, and commitIndex only as of its last {@link CommitIndexRecorder}. The
+ * methods make small steps that keep the rules of each variable. Other classes decide which step to
+ * take.
  */
 final class RaftState {
 
@@ -30,14 +31,14 @@ final class RaftState {
     final LogMemory memory;
     final NodeId self;
     final RaftLog log;
-    final Memberships memberships;
-    final Mending mending;
-    final Word word;
-    final CommitRecord commitRecord;
-    final Outbox outbox = new Outbox();
+    final MembershipHistory memberships;
+    final JournalRepair repair;
+    final LeasePromise leasePromise;
+    final CommitIndexRecorder commitRecorder;
+    final EffectBuffer effects = new EffectBuffer();
 
     /** The servers that should not lead, as the driver says. */
-    SortedSet<NodeId> unfit = new TreeSet<>();
+    SortedSet<NodeId> unhealthy = new TreeSet<>();
 
     /**
      * Whether a candidate needs this learner's vote, and has an older log. It holds a joint
@@ -49,9 +50,9 @@ final class RaftState {
     private long nowNanos;
     private long currentTerm;
     private Optional<NodeId> votedFor;
-    private boolean promiseIsChanged;
-    private long promiseTicket;
-    private boolean isJustMended;
+    private boolean isHardStateChanged;
+    private long hardStateTicket;
+    private boolean isJustRepaired;
     private Role role = Role.FOLLOWER;
     private Optional<NodeId> leader = Optional.empty();
 
@@ -63,41 +64,42 @@ final class RaftState {
 
     private long commitIndex;
 
-    RaftState(RaftConfig config, NodeId self, Recovered recovered, LogMemory memory) {
+    RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
         this.config = config;
         this.memory = memory;
         this.self = self;
         log = new RaftLog(recovered);
-        mending = new Mending(log, recovered.hole());
-        memberships = new Memberships(recovered.base().index(), recovered.members());
+        repair = new JournalRepair(log, recovered.hole());
+        memberships = new MembershipHistory(recovered.base().index(), recovered.members());
         recovered.skipped().memberships().forEach(memberships::append);
         if (recovered.tailFollows()) {
             for (Entry entry : recovered.tail()) {
                 if (entry.kind() == Entry.Kind.MEMBERSHIP) memberships.append(entry);
             }
         }
-        Promise promise = recovered.promise();
+        HardState hardState = recovered.hardState();
         // A snapshot can be durable before the term that came with it, and a hole may have taken a
         // promise. No vote was given in the term that is entered for these reasons.
-        long taught = Math.max(recovered.base().term(), Mending.firstTerm(recovered.hole()));
-        boolean isTermTaught = taught > promise.round();
-        currentTerm = isTermTaught ? taught : promise.round();
-        votedFor = isTermTaught ? Optional.empty() : promise.node();
-        promiseIsChanged = isTermTaught;
+        long impliedTerm =
+                Math.max(recovered.base().term(), JournalRepair.firstTerm(recovered.hole()));
+        boolean isTermImplied = impliedTerm > hardState.round();
+        currentTerm = isTermImplied ? impliedTerm : hardState.round();
+        votedFor = isTermImplied ? Optional.empty() : hardState.node();
+        isHardStateChanged = isTermImplied;
         commitIndex =
                 Math.max(
                         recovered.base().index(),
-                        recovered.tailFollows() ? recovered.acceptances().learned() : 0);
+                        recovered.tailFollows() ? recovered.acceptedRounds().learned() : 0);
         InvariantViolation.require(
                 commitIndex <= log.lastIndex(),
                 "%d was committed, but the log ends at %d",
                 commitIndex,
                 log.lastIndex());
         memberships.commit(commitIndex);
-        commitRecord = new CommitRecord(commitIndex);
-        long quietNanos = config.isLeaseOn() ? config.electionTimeoutNanos() : 0;
-        word = new Word(promise.quietNanos(), quietNanos);
-        promiseIsChanged |= word.isLonger();
+        commitRecorder = new CommitIndexRecorder(commitIndex);
+        long leasePromiseNanos = config.isLeaseOn() ? config.electionTimeoutNanos() : 0;
+        leasePromise = new LeasePromise(hardState.leasePromiseNanos(), leasePromiseNanos);
+        isHardStateChanged |= leasePromise.isLonger();
         InvariantViolation.require(
                 log.last().term() <= currentTerm,
                 "the log ends in term %d, but only term %d was promised",
@@ -109,13 +111,16 @@ final class RaftState {
         return nowNanos;
     }
 
-    /** When the first heartbeat after a time is due. All groups of a node send heartbeats at the same times. */
-    long beatAfter(long nanos) {
-        return Alarm.nextBeat(nanos, config.heartbeatNanos());
+    /**
+     * When the first heartbeat after a time is due. All groups of a node send heartbeats at the
+     * same times.
+     */
+    long heartbeatAfter(long nanos) {
+        return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
 
-    boolean hasBeatenSince(long nanos) {
-        return nowNanos - beatAfter(nanos) >= 0;
+    boolean isHeartbeatDueSince(long nanos) {
+        return nowNanos - heartbeatAfter(nanos) >= 0;
     }
 
     void advanceTo(long now) {
@@ -157,11 +162,11 @@ final class RaftState {
      * so as long as that one can be truncated and the node is a voter in the one before. It may be
      * the only node that the others can elect (thesis 4.2.2).
      */
-    boolean isCandidate() {
-        if (mending.isUnderWay()) return false;
+    boolean mayCampaign() {
+        if (repair.isUnderWay()) return false;
         if (blocksElection && members().nextVoters().contains(self)) return true;
         return isVoter()
-                || memberships.beneath().filter(before -> before.isVoter(self)).isPresent();
+                || memberships.previous().filter(before -> before.isVoter(self)).isPresent();
     }
 
     /** Appends an entry. If it has a membership, that counts from now on. */
@@ -190,9 +195,9 @@ final class RaftState {
     }
 
     private void membersChanged(EngineStatus.Role before) {
-        outbox.note(new Event.MembersChanged(memberships.index(), members()));
+        effects.note(new Event.MembersChanged(memberships.index(), members()));
         if (publicRole() != before) {
-            outbox.note(new Event.RoleChanged(publicRole(), currentTerm));
+            effects.note(new Event.RoleChanged(publicRole(), currentTerm));
         }
     }
 
@@ -215,7 +220,7 @@ final class RaftState {
         currentTerm = term;
         votedFor = vote;
         leaderOfTerm = Optional.empty();
-        promiseIsChanged = true;
+        isHardStateChanged = true;
     }
 
     /** Gives the vote of this term. */
@@ -228,12 +233,12 @@ final class RaftState {
                 candidate);
         if (votedFor.isPresent()) return;
         votedFor = Optional.of(candidate);
-        promiseIsChanged = true;
+        isHardStateChanged = true;
     }
 
     /** Whether a crash would leave this term and vote as they are. */
-    boolean isPromiseDurable() {
-        return !promiseIsChanged && promiseTicket <= outbox.persistedTicket();
+    boolean isHardStateDurable() {
+        return !isHardStateChanged && hardStateTicket <= effects.persistedTicket();
     }
 
     /** Takes a role. "at most one leader can be elected in a given term" (section 5.2). */
@@ -251,19 +256,19 @@ final class RaftState {
             EngineStatus.Role before = publicRole();
             role = next;
             if (publicRole() != before) {
-                outbox.note(new Event.RoleChanged(publicRole(), currentTerm));
+                effects.note(new Event.RoleChanged(publicRole(), currentTerm));
             }
         }
         if (!leader.equals(nextLeader)) {
             leader = nextLeader;
-            outbox.note(new Event.LeaderChanged(currentTerm, leader));
+            effects.note(new Event.LeaderChanged(currentTerm, leader));
         }
     }
 
     EngineStatus.Role publicRole() {
         return switch (role) {
             case FOLLOWER -> {
-                if (mending.isUnderWay()) yield EngineStatus.Role.MENDING;
+                if (repair.isUnderWay()) yield EngineStatus.Role.MENDING;
                 if (isVoter()) yield EngineStatus.Role.FOLLOWER;
                 yield membership().isLearner(self)
                         ? EngineStatus.Role.LEARNER
@@ -286,34 +291,36 @@ final class RaftState {
     }
 
     /** Ends the repair of a server that lost records, once its log reaches far enough. */
-    void mend() {
-        if (!mending.ends()) return;
-        isJustMended = true;
-        outbox.note(new Event.Mended(log.durableLast()));
-        outbox.note(new Event.RoleChanged(publicRole(), currentTerm));
+    void finishRepair() {
+        if (!repair.tryComplete()) return;
+        isJustRepaired = true;
+        effects.note(new Event.Repaired(log.durableLast()));
+        effects.note(new Event.RoleChanged(publicRole(), currentTerm));
     }
 
     /**
      * Passes the turn's writes to the disk under one ticket, with the messages that depend on them.
      */
     void flush() {
-        boolean isOverdue = commitRecord.isOverdue(nowNanos, commitIndex);
-        if (!promiseIsChanged && !isJustMended && !log.hasUnhanded() && !isOverdue) {
-            outbox.flush(nowNanos, List.of());
+        boolean isOverdue = commitRecorder.isOverdue(nowNanos, commitIndex);
+        if (!isHardStateChanged && !isJustRepaired && !log.hasUnsubmitted() && !isOverdue) {
+            effects.flush(nowNanos, List.of());
             return;
         }
-        var records = new ArrayList<Durable>(4);
-        if (promiseIsChanged) {
-            long quietNanos = word.longestNanos(nowNanos);
-            records.add(new Durable.Promised(new Promise(currentTerm, votedFor, quietNanos)));
+        var records = new ArrayList<JournalRecord>(4);
+        if (isHardStateChanged) {
+            long leasePromiseNanos = leasePromise.longestNanos(nowNanos);
+            records.add(
+                    new JournalRecord.Promised(
+                            new HardState(currentTerm, votedFor, leasePromiseNanos)));
         }
-        if (isJustMended) records.add(new Durable.Mended());
-        isJustMended = false;
-        log.takeUnhanded(records);
-        commitRecord.addIfDue(nowNanos, commitIndex, records);
-        long ticket = outbox.flush(nowNanos, records);
-        log.handedUnder(ticket);
-        if (promiseIsChanged) promiseTicket = ticket;
-        promiseIsChanged = false;
+        if (isJustRepaired) records.add(new JournalRecord.Repaired());
+        isJustRepaired = false;
+        log.takeUnsubmitted(records);
+        commitRecorder.addIfDue(nowNanos, commitIndex, records);
+        long ticket = effects.flush(nowNanos, records);
+        log.submittedUnder(ticket);
+        if (isHardStateChanged) hardStateTicket = ticket;
+        isHardStateChanged = false;
     }
 }

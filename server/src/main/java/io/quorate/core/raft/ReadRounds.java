@@ -12,32 +12,32 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's side of ReadIndex: linearizable reads without log entries (thesis 6.4). The reads of a turn
- * begin a round: the commitIndex is noted, and every AppendEntries from then on carries the round's
- * number, which responses echo. A quorum of echoes proves that no later leader had been elected when
- * the reads came. A read never joins a round that began before it.
+ * The leader's side of ReadIndex: linearizable reads without log entries (thesis 6.4). The reads of
+ * a turn begin a round: the commitIndex is noted, and every AppendEntries from then on carries the
+ * round's number, which responses echo. A quorum of echoes proves that no later leader had been
+ * elected when the reads came. A read never joins a round that began before it.
  */
 final class ReadRounds {
 
     private sealed interface Reader {
         /** A read of a caller at this node. */
-        record Here(long ticket) implements Reader {}
+        record Local(long ticket) implements Reader {}
 
         /** A read at a follower, which serves it itself. */
-        record There(NodeId follower, long context) implements Reader {}
+        record Remote(NodeId follower, long context) implements Reader {}
     }
 
     private record Round(long number, long index, List<Reader> readers) {}
 
     private final RaftState state;
-    private final Lease lease;
+    private final LeaderLease lease;
     private final ArrayDeque<Round> rounds = new ArrayDeque<>();
     private List<Reader> arrived = new ArrayList<>();
     private long waiting;
     private long lastRound;
     private long termStartIndex;
 
-    ReadRounds(RaftState state, Lease lease) {
+    ReadRounds(RaftState state, LeaderLease lease) {
         this.state = state;
         this.lease = lease;
     }
@@ -60,17 +60,17 @@ final class ReadRounds {
         return lastRound;
     }
 
-    void readHere(long ticket) {
+    void readLocal(long ticket) {
         if (isFull()) {
-            state.outbox.add(new Effect.RefuseRead(ticket, new Refusal.Overloaded()));
+            state.effects.add(new Effect.RefuseRead(ticket, new Refusal.Overloaded()));
         } else {
-            arrive(new Reader.Here(ticket));
+            arrive(new Reader.Local(ticket));
         }
     }
 
-    void readThere(NodeId follower, long context) {
-        if (isFull()) refuse(new Reader.There(follower, context));
-        else arrive(new Reader.There(follower, context));
+    void readRemote(NodeId follower, long context) {
+        if (isFull()) refuse(new Reader.Remote(follower, context));
+        else arrive(new Reader.Remote(follower, context));
     }
 
     private boolean isFull() {
@@ -132,9 +132,10 @@ final class ReadRounds {
 
     private void serve(Reader reader, long index) {
         switch (reader) {
-            case Reader.Here(long ticket) -> state.outbox.add(new Effect.ServeRead(ticket, index));
-            case Reader.There(NodeId follower, long context) ->
-                    state.outbox.send(
+            case Reader.Local(long ticket) ->
+                    state.effects.add(new Effect.ServeRead(ticket, index));
+            case Reader.Remote(NodeId follower, long context) ->
+                    state.effects.send(
                             follower,
                             new ReadIndexReply(state.currentTerm(), context, true, index));
         }
@@ -153,10 +154,10 @@ final class ReadRounds {
 
     private void refuse(Reader reader) {
         switch (reader) {
-            case Reader.Here(long ticket) ->
-                    state.outbox.add(new Effect.RefuseRead(ticket, new Refusal.NotConfirmed()));
-            case Reader.There(NodeId follower, long context) ->
-                    state.outbox.send(
+            case Reader.Local(long ticket) ->
+                    state.effects.add(new Effect.RefuseRead(ticket, new Refusal.NotConfirmed()));
+            case Reader.Remote(NodeId follower, long context) ->
+                    state.effects.send(
                             follower, new ReadIndexReply(state.currentTerm(), context, false, 0));
         }
     }

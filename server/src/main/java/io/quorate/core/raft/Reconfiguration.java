@@ -6,16 +6,16 @@ import io.quorate.core.engine.Incarnations;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.engine.Refusal.UnfitChange;
-import io.quorate.core.engine.Refusal.UnfitChange.Problem;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
+import io.quorate.core.engine.TargetMembership;
 
 import java.util.Optional;
 
 /**
- * Membership changes by joint consensus, on the leader (section 6, thesis 4). New voters catch up first (thesis
- * 4.2.1). Then old and new voters decide together (C_old,new), and then only the new ones (C_new).
- * The log has the progress of a change, so the next leader continues it.
+ * Membership changes by joint consensus, on the leader (section 6, thesis 4). New voters catch up
+ * first (thesis 4.2.1). Then old and new voters decide together (C_old,new), and then only the new
+ * ones (C_new). The log has the progress of a change, so the next leader continues it.
  *
  * <p>A membership is appended only when the one before it is committed, and only after this leader
  * has committed an entry of its own term. Otherwise, two memberships without a common quorum could
@@ -23,21 +23,21 @@ import java.util.Optional;
  */
 final class Reconfiguration {
 
-    private record Asked(long request, long index) {}
+    private record PendingChange(long request, long index) {}
 
-    private record Held(long request, Target target) {}
+    private record DeferredChange(long request, TargetMembership target) {}
 
     private final RaftState state;
     private final Replication replication;
-    private final CatchUp catchUp;
+    private final LearnerCatchUp catchUp;
     private final Incarnations incarnations = new Incarnations();
-    private Optional<Asked> asked = Optional.empty();
+    private Optional<PendingChange> pending = Optional.empty();
 
     /**
      * A requested change that waits for an entry with incarnations. Such an entry is no change
      * under way.
      */
-    private Optional<Held> held = Optional.empty();
+    private Optional<DeferredChange> deferred = Optional.empty();
 
     /** The index of the last such entry in this leadership; 0 if there is none. */
     private long recordIndex;
@@ -47,7 +47,7 @@ final class Reconfiguration {
     Reconfiguration(RaftState state, Replication replication) {
         this.state = state;
         this.replication = replication;
-        this.catchUp = new CatchUp(state);
+        this.catchUp = new LearnerCatchUp(state);
     }
 
     /**
@@ -62,13 +62,13 @@ final class Reconfiguration {
 
     /** The leadership has ended. Callers without a response do not know the outcome. */
     void end() {
-        asked = Optional.empty();
-        held = Optional.empty();
+        pending = Optional.empty();
+        deferred = Optional.empty();
         recordIndex = 0;
     }
 
     /** A node has introduced itself with its data directory. */
-    void met(NodeId node, long incarnation) {
+    void nodeIdentified(NodeId node, long incarnation) {
         incarnations.met(node, incarnation, state.members());
     }
 
@@ -76,8 +76,9 @@ final class Reconfiguration {
      * Begins a change or refuses it. If an entry with incarnations is not committed yet, this waits
      * for it.
      */
-    void propose(long request, Target target) {
-        if (isRecording() && held.isEmpty()) held = Optional.of(new Held(request, target));
+    void propose(long request, TargetMembership target) {
+        if (isRecording() && deferred.isEmpty())
+            deferred = Optional.of(new DeferredChange(request, target));
         else begin(request, target);
     }
 
@@ -85,29 +86,29 @@ final class Reconfiguration {
         return state.memberships.isUncommitted() && state.memberships.index() == recordIndex;
     }
 
-    private void begin(long request, Target target) {
+    private void begin(long request, TargetMembership target) {
         Optional<Refusal> refusal = whyNot(target);
         if (refusal.isPresent()) {
-            state.outbox.add(new Effect.RefuseRequest(request, refusal.get()));
+            state.effects.add(new Effect.RefuseRequest(request, refusal.get()));
             return;
         }
         catchUp.begin();
         Members begun = state.members().towards(target);
         if (begun.voters().equals(begun.nextVoters())) append(begun.settled());
         else append(begun.voters().containsAll(begun.nextVoters()) ? begun.joint() : begun);
-        asked = Optional.of(new Asked(request, state.memberships.index()));
+        pending = Optional.of(new PendingChange(request, state.memberships.index()));
     }
 
-    private Optional<Refusal> whyNot(Target target) {
+    private Optional<Refusal> whyNot(TargetMembership target) {
         if (!state.isLeader()) return Optional.of(new Refusal.NotLeader(state.leader()));
         if (!hasBegun()) return Optional.of(new Refusal.LeadershipNotBegun());
-        if (state.memberships.isUncommitted() || state.members().isJoint() || asked.isPresent()) {
+        if (state.memberships.isUncommitted() || state.members().isJoint() || pending.isPresent()) {
             return Optional.of(new Refusal.ChangeInProgress());
         }
         if (target.writeQuorum() != state.members().writeQuorum())
-            return Optional.of(new UnfitChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()));
-        Optional<Refusal> unfit = target.whyNotFrom(state.members());
-        if (unfit.isPresent()) return unfit;
+            return Optional.of(new InvalidChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()));
+        Optional<Refusal> invalid = target.whyNotFrom(state.members());
+        if (invalid.isPresent()) return invalid;
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
@@ -120,7 +121,7 @@ final class Reconfiguration {
      * Whether a majority of the target's voters is up. New ones count as up, because nothing else
      * is known.
      */
-    private boolean keepsQuorum(Target target) {
+    private boolean keepsQuorum(TargetMembership target) {
         int up = 0;
         for (NodeId voter : target.voters().keySet()) {
             if (isNew(voter) || isUp(voter)) up++;
@@ -134,23 +135,23 @@ final class Reconfiguration {
 
     private boolean isUp(NodeId node) {
         return node.equals(state.self)
-                || replication.find(node).filter(replication::isHeardFrom).isPresent();
+                || replication.find(node).filter(replication::isRecentlyActive).isPresent();
     }
 
     /** Continues the change under way as far as possible. */
     void turnEnds() {
-        if (asked.isPresent() && state.commitIndex() >= asked.get().index()) {
-            Asked done = asked.get();
-            asked = Optional.empty();
-            state.outbox.add(new Effect.Reconfigured(done.request(), done.index()));
+        if (pending.isPresent() && state.commitIndex() >= pending.get().index()) {
+            PendingChange done = pending.get();
+            pending = Optional.empty();
+            state.effects.add(new Effect.Reconfigured(done.request(), done.index()));
         }
         if (state.memberships.isUncommitted() || !hasBegun()) return;
-        if (held.isPresent()) {
-            Held next = held.get();
-            held = Optional.empty();
+        if (deferred.isPresent()) {
+            DeferredChange next = deferred.get();
+            deferred = Optional.empty();
             begin(next.request(), next.target());
-        } else if (!record()) {
-            goOn(state.members());
+        } else if (!recordIncarnations()) {
+            advancePhase(state.members());
         }
     }
 
@@ -159,7 +160,7 @@ final class Reconfiguration {
      * under the rules of every other membership, and changes no quorum. It leaves a joint
      * membership as it is, because another entry will soon settle that one.
      */
-    private boolean record() {
+    private boolean recordIncarnations() {
         Members members = state.members();
         if (members.isJoint() || !state.isVoter()) return false;
         Members known = members.withIncarnations(incarnations.all());
@@ -169,7 +170,7 @@ final class Reconfiguration {
         return true;
     }
 
-    private void goOn(Members members) {
+    private void advancePhase(Members members) {
         switch (members.phase()) {
             case SETTLED -> {}
             case CATCHING_UP -> {
@@ -183,7 +184,7 @@ final class Reconfiguration {
         boolean areAll = true;
         for (Member member : members.members()) {
             boolean isToVote =
-                    member.next() == Member.Standing.VOTER && member.now() != member.next();
+                    member.next() == Member.Suffrage.VOTER && member.now() != member.next();
             // Every learner has to be asked, so that its rounds continue.
             if (isToVote && !isCaughtUp(member.id())) areAll = false;
         }
@@ -194,7 +195,7 @@ final class Reconfiguration {
         Optional<Progress> progress = replication.find(learner);
         if (progress.isEmpty()) return false;
         boolean keepsUp = catchUp.isCaughtUp(progress.get());
-        return keepsUp && replication.isHeardFrom(progress.get());
+        return keepsUp && replication.isRecentlyActive(progress.get());
     }
 
     private void append(Members members) {
@@ -207,7 +208,7 @@ final class Reconfiguration {
      * C_new log entry" (section 6). It has also applied that entry, so all callers of earlier
      * entries have their responses.
      */
-    boolean isToStepDown() {
+    boolean mustStepDown() {
         return !state.isVoter()
                 && !state.memberships.isUncommitted()
                 && state.log.appliedIndex() >= state.memberships.index();

@@ -1,8 +1,8 @@
 package io.quorate.core.raft;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
-import io.quorate.core.Share;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 
 /**
  * The leader's side of AppendEntries (sections 5.3 and 5.5, thesis 10.2). It sends each follower
- * the entries that it lacks without waiting for responses, and heartbeats when there are none, on the
- * same path.
+ * the entries that it lacks without waiting for responses, and heartbeats when there are none, on
+ * the same path.
  */
 final class Replication {
 
@@ -37,11 +37,11 @@ final class Replication {
 
     private final RaftState state;
     private final TreeMap<NodeId, Progress> followers = new TreeMap<>();
-    private final Farewells farewells;
+    private final RemovedFollowers removedFollowers;
 
     Replication(RaftState state) {
         this.state = state;
-        this.farewells = new Farewells(state);
+        this.removedFollowers = new RemovedFollowers(state);
     }
 
     /** "initialized to leader last log index + 1" and to 0 (Figure 2, nextIndex, matchIndex). */
@@ -57,7 +57,7 @@ final class Replication {
     void follow(Members members) {
         var gone = new TreeSet<>(followers.keySet());
         gone.removeAll(members.ids());
-        for (NodeId leaver : gone) farewells.begin(followers.remove(leaver));
+        for (NodeId removed : gone) removedFollowers.begin(followers.remove(removed));
         for (NodeId member : members.ids()) follow(member, 1);
     }
 
@@ -68,8 +68,8 @@ final class Replication {
 
     void end() {
         followers.clear();
-        farewells.clear();
-        state.memory.inflight().giveBack();
+        removedFollowers.clear();
+        state.memory.inflight().release();
     }
 
     /** The progress of a member. */
@@ -78,7 +78,7 @@ final class Replication {
     }
 
     private Optional<Progress> findSender(NodeId from) {
-        return find(from).or(() -> farewells.find(from));
+        return find(from).or(() -> removedFollowers.find(from));
     }
 
     Collection<Progress> followers() {
@@ -118,23 +118,23 @@ final class Replication {
     }
 
     /** Whether a quorum responded within the election timeout (check-quorum, thesis 6.2). */
-    boolean hearsQuorum() {
-        return isQuorumWithSelf(Purpose.READ, this::isHeardFrom);
+    boolean isQuorumActive() {
+        return isQuorumWithSelf(Purpose.READ, this::isRecentlyActive);
     }
 
     /** Whether a follower responded within the election timeout. */
-    boolean isHeardFrom(Progress follower) {
+    boolean isRecentlyActive(Progress follower) {
         long quietNanos = state.nowNanos() - follower.heardAtNanos();
         return quietNanos < state.config.electionTimeoutNanos();
     }
 
     /** AppendEntries RPC, results (Figure 2, "If successful", "If AppendEntries fails"). */
-    void receive(NodeId from, AppendEntriesReply reply, Lease lease) {
+    void receive(NodeId from, AppendEntriesReply reply, LeaderLease lease) {
         Optional<Progress> sender = findSender(from);
         if (sender.isEmpty()) return;
         Progress follower = sender.get();
         if (reply.matchIndex() > state.log.lastIndex()) {
-            state.outbox.note(
+            state.effects.note(
                     new Event.MalformedMessage(
                             from,
                             "matches up to "
@@ -144,7 +144,7 @@ final class Replication {
             return;
         }
         if (reply.round() > follower.sentRound()) {
-            state.outbox.note(
+            state.effects.note(
                     new Event.MalformedMessage(
                             from,
                             "echoes round "
@@ -153,11 +153,11 @@ final class Replication {
                                     + follower.sentRound()));
             return;
         }
-        follower.heard(state.nowNanos(), reply.round());
+        follower.responded(state.nowNanos(), reply.round());
         lease.promised(follower, reply.round(), reply.promiseNanos());
         if (reply.success()) {
             follower.matched(state.nowNanos(), reply.matchIndex());
-        } else if (follower.isNews(reply.rejectedIndex())) {
+        } else if (follower.isFreshRejection(reply.rejectedIndex())) {
             follower.probeFrom(nextAfterRejection(reply));
         }
     }
@@ -188,10 +188,10 @@ final class Replication {
 
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            link(follower).hold(follower.underwayBytes());
+            inflightShare(follower).hold(follower.inflightBytes());
         }
-        if (farewells.isEmpty()) return;
-        for (Progress leaver : farewells.ongoing()) turnEnds(leaver, round, heldByAll);
+        if (removedFollowers.isEmpty()) return;
+        for (Progress removed : removedFollowers.ongoing()) turnEnds(removed, round, heldByAll);
     }
 
     private void turnEnds(Progress follower, long round, long heldByAll) {
@@ -205,12 +205,13 @@ final class Replication {
     }
 
     /**
-     * A leader wakes for every heartbeat, even without followers. In between it wakes to retransmit entries, to announce a commit, and to see whether it has lost its quorum.
+     * A leader wakes for every heartbeat, even without followers. In between it wakes to retransmit
+     * entries, to announce a commit, and to see whether it has lost its quorum.
      */
     void arm(Alarm alarm) {
-        alarm.at(state.beatAfter(state.nowNanos()));
+        alarm.at(state.heartbeatAfter(state.nowNanos()));
         for (Progress follower : followers.values()) {
-            follower.armRepeat(alarm, state.config.retransmitNanos());
+            follower.armRetransmit(alarm, state.config.retransmitNanos());
             alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
             if (follower.sentCommit() < state.commitIndex()) {
                 alarm.at(follower.sentAtNanos() + state.config.commitNoticeNanos());
@@ -220,10 +221,10 @@ final class Replication {
 
     /** A follower that does not respond gets only heartbeats, so that nothing piles up for it. */
     private boolean sendEntries(Progress follower, long round, long heldByAll) {
-        if (!isHeardFrom(follower)) return false;
+        if (!isRecentlyActive(follower)) return false;
         boolean isSent = false;
         while (follower.mayBeSentEntries() && follower.nextIndex() <= state.log.lastIndex()) {
-            if (follower.underwayBytes() > link(follower).room()) break;
+            if (follower.inflightBytes() > inflightShare(follower).capacity()) break;
             long next = follower.nextIndex();
             Optional<LogId> prev = knownPrev(follower);
             if (!state.log.holds(next) || prev.isEmpty()) {
@@ -238,12 +239,14 @@ final class Replication {
         return isSent;
     }
 
-    private Share link(Progress follower) {
+    private BudgetShare inflightShare(Progress follower) {
         return state.memory.inflight().to(follower.peer);
     }
 
     private int appendBytesMax(Progress follower) {
-        return (int) Math.min(state.config.bounds().appendBytesMax(), link(follower).room());
+        return (int)
+                Math.min(
+                        state.config.bounds().appendBytesMax(), inflightShare(follower).capacity());
     }
 
     /** The entry before the next one, if its term is in memory or came with the last fetch. */
@@ -257,7 +260,7 @@ final class Replication {
     private boolean isHeartbeatDue(Progress follower, long round) {
         long quietNanos = state.nowNanos() - follower.sentAtNanos();
         return follower.sentRound() < round
-                || state.hasBeatenSince(follower.sentAtNanos())
+                || state.isHeartbeatDueSince(follower.sentAtNanos())
                 || (follower.sentCommit() < state.commitIndex()
                         && quietNanos >= state.config.commitNoticeNanos());
     }
@@ -273,7 +276,7 @@ final class Replication {
 
     private void send(
             Progress follower, LogId prev, List<Entry> entries, long round, long heldByAll) {
-        state.outbox.send(
+        state.effects.send(
                 follower.peer,
                 new AppendEntries(
                         state.currentTerm(), prev, entries, state.commitIndex(), round, heldByAll));
@@ -283,9 +286,9 @@ final class Replication {
     private void fetch(Progress follower, long from) {
         if (!follower.mayFetch(state.nowNanos())) return;
         long to = Math.max(from, state.log.firstIndex() - 1);
-        long ticket = state.outbox.nextFetch();
+        long ticket = state.effects.nextFetch();
         follower.fetching(ticket, appendBytesMax(follower));
-        state.outbox.add(new Effect.FetchEntries(ticket, from, to, appendBytesMax(follower)));
+        state.effects.add(new Effect.FetchEntries(ticket, from, to, appendBytesMax(follower)));
     }
 
     /** Sends the entries that the journal has read for a follower. */
@@ -294,19 +297,20 @@ final class Replication {
             if (!follower.isFetchingUnder(ticket)) continue;
             if (entries.isEmpty()) {
                 follower.awaitSnapshot();
-                state.outbox.add(new Effect.SendSnapshot(follower.peer));
+                state.effects.add(new Effect.SendSnapshot(follower.peer));
             } else {
                 follower.fetchEnded();
                 sendFetched(follower, entries, round, heldByAll);
             }
         }
-        for (Progress leaver : farewells.ongoing()) {
-            if (!leaver.isFetchingUnder(ticket)) continue;
-            // A removed member gets no snapshot. If it asks for votes, the response tells it that it
+        for (Progress removed : removedFollowers.ongoing()) {
+            if (!removed.isFetchingUnder(ticket)) continue;
+            // A removed member gets no snapshot. If it asks for votes, the response tells it that
+            // it
             // was removed.
-            leaver.fetchEnded();
-            if (entries.isEmpty()) farewells.end(leaver.peer);
-            else sendFetched(leaver, entries, round, heldByAll);
+            removed.fetchEnded();
+            if (entries.isEmpty()) removedFollowers.end(removed.peer);
+            else sendFetched(removed, entries, round, heldByAll);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -10,13 +11,36 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
-import io.quorate.core.command.Rules;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.batch.BatchChanges;
+import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.batch.WatchEventBuffer;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.PurgeRows;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.state.table.ClientTable;
+import io.quorate.core.state.table.ClusterVersionTable;
+import io.quorate.core.state.table.CompactionTable;
+import io.quorate.core.state.table.CorruptionCheckTable;
+import io.quorate.core.state.table.DeadlineQueue;
+import io.quorate.core.state.table.DirectoryTable;
+import io.quorate.core.state.table.InitialState;
+import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.state.table.LogTimeTable;
+import io.quorate.core.state.table.MembersTable;
+import io.quorate.core.state.table.RevisionJumps;
+import io.quorate.core.state.table.RevisionTimeMarks;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
@@ -26,8 +50,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The replicated key-value state machine. It applies committed entries in log order, and serves reads from
- * the result. Only one thread may use it, but a {@link KeyValueView} may be read on another.
+ * The replicated key-value state machine. It applies committed entries in log order, and serves
+ * reads from the result. Only one thread may use it, but a {@link KeyValueView} may be read on
+ * another.
  *
  * <p>The revision counts the entries that changed something a client can see. No-ops and commands
  * without effect do not count, so it is the same on every replica and under every engine.
@@ -43,24 +68,24 @@ public final class KeyValueMachine {
     private LatestCache cache;
     private StoreBatch batch;
 
-    private final EmptyStretches empty = new EmptyStretches(Family.LATEST);
-    private final KeptEvents events = new KeptEvents();
+    private final EmptyRanges empty = new EmptyRanges(ColumnFamily.LATEST);
+    private final WatchEventBuffer events = new WatchEventBuffer();
     private LogId applied;
     private long epoch;
     private long idBase;
-    private Pending pending;
+    private BatchChanges pending;
     private ClientTable clients;
     private LeaseTable leases;
     private KeyspaceTable keyspaces;
     private DirectoryTable directory;
-    private Execution execution;
-    private AgreedTime time;
-    private AgreedMembers members;
-    private HistoryFloor history;
+    private CommandExecutor executor;
+    private LogTimeTable time;
+    private MembersTable members;
+    private CompactionTable history;
     private RevisionJumps jumps;
-    private LiveDigest digest;
-    private LastComparison comparison;
-    private AgreedVersion version;
+    private IncrementalDigest digest;
+    private CorruptionCheckTable comparison;
+    private ClusterVersionTable version;
 
     /** All tables, in the order in which they write: the digest counts the rows of the others. */
     private List<StateTable> tables = List.of();
@@ -78,31 +103,33 @@ public final class KeyValueMachine {
     /** The same, with a cache that shares the memory of another. */
     public KeyValueMachine(Store store, LatestCache shared) {
         this.cache = shared;
-        moveTo(store);
+        switchStore(store);
     }
 
     /** Switches to another store, which a snapshot brought, and clears the cache. */
-    public void moveTo(Store another) {
+    public void switchStore(Store another) {
         this.store = another;
-        this.cache = cache.another();
+        this.cache = cache.newSharedCache();
         this.batch = another.batch();
         empty.clear();
-        Rows.Applied found =
-                meta(Rows.APPLIED_KEY).map(Rows.Applied::decode).orElse(Rows.Applied.NOTHING);
+        RowLayout.Applied found =
+                meta(RowLayout.APPLIED_KEY)
+                        .map(RowLayout.Applied::decode)
+                        .orElse(RowLayout.Applied.NOTHING);
         this.applied = found.id();
-        this.pending = new Pending(store, cache, empty, found.revision());
-        this.history = new HistoryFloor(store);
+        this.pending = new BatchChanges(store, cache, empty, found.revision());
+        this.history = new CompactionTable(store);
         this.jumps = RevisionJumps.of(store);
         events.clear();
-        this.epoch = meta(Rows.EPOCH_KEY).map(Rows::epoch).orElse(0L);
-        this.idBase = Founding.idBase(store);
-        this.digest = new LiveDigest(store);
-        this.time = new AgreedTime(store, digest);
-        this.members = new AgreedMembers(store, digest);
-        this.comparison = new LastComparison(store);
-        this.version = new AgreedVersion(store, digest);
-        this.clients = new ClientTable(store, digest, pending.work());
-        this.leases = new LeaseTable(store, digest, pending.work(), cache);
+        this.epoch = meta(RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
+        this.idBase = InitialState.idBase(store);
+        this.digest = new IncrementalDigest(store);
+        this.time = new LogTimeTable(store, digest);
+        this.members = new MembersTable(store, digest);
+        this.comparison = new CorruptionCheckTable(store);
+        this.version = new ClusterVersionTable(store, digest);
+        this.clients = new ClientTable(store, digest, pending.cost());
+        this.leases = new LeaseTable(store, digest, pending.cost(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.tables =
@@ -118,10 +145,10 @@ public final class KeyValueMachine {
                         comparison,
                         version,
                         digest);
-        var follows = new Consequences(digest, leases, keyspaces, events);
-        var draft = new Draft(pending, follows, empty);
-        this.execution = new Execution(store::view, draft, leases, keyspaces);
-        keyspaces.nextDeleted().ifPresent(execution::passRemovedRows);
+        var dispatcher = new ChangeDispatcher(digest, leases, keyspaces, events);
+        var entryChanges = new EntryChanges(pending, dispatcher, empty);
+        this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces);
+        keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
     }
 
     /** The last entry applied. */
@@ -138,19 +165,19 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Turns the state into that of a new cluster with the next epoch. See {@link NewEpoch}.
+     * Turns the state into that of a new cluster with the next epoch. See {@link RestoreEpoch}.
      *
      * @param clusterId the new cluster's id
      * @return false if the store cannot take that now; the epoch has then not begun
      */
     public boolean beginEpoch(long clusterId) {
-        boolean isBegun = new NewEpoch(store, clusterId).begin();
-        moveTo(store);
+        boolean isBegun = new RestoreEpoch(store, clusterId).begin();
+        switchStore(store);
         return isBegun;
     }
 
     private Optional<Bytes> meta(Bytes key) {
-        return store.get(Family.META, key);
+        return store.get(ColumnFamily.META, key);
     }
 
     /**
@@ -173,8 +200,8 @@ public final class KeyValueMachine {
     }
 
     /** The member whose state the operator keeps in the current divergence, if there is one. */
-    public Optional<NodeId> keptState() {
-        return comparison.kept();
+    public Optional<NodeId> chosenState() {
+        return comparison.chosen();
     }
 
     /** Whether the last applied entry compared digests. */
@@ -228,10 +255,13 @@ public final class KeyValueMachine {
         return directory.committed();
     }
 
-    /** The time of the log at which the next lease or client expires, or rows of a deleted keyspace are due to be removed; empty if nothing is due. */
+    /**
+     * The time of the log at which the next lease or client expires, or rows of a deleted keyspace
+     * are due to be removed; empty if nothing is due.
+     */
     public OptionalLong nextDeadline() {
         if (keyspaces.hasDeleted()) return OptionalLong.of(0);
-        return Deadlines.earlier(clients.nextDeadline(), leases.nextDeadline());
+        return DeadlineQueue.earlier(clients.nextDeadline(), leases.nextDeadline());
     }
 
     /** The revision after the last applied entry. */
@@ -249,8 +279,8 @@ public final class KeyValueMachine {
 
     /** Reads the same from a store. Any thread may call it. */
     public static LogId durableApplied(Store store) {
-        return store.durable(Family.META, Rows.APPLIED_KEY)
-                .map(row -> Rows.Applied.decode(row).id())
+        return store.durable(ColumnFamily.META, RowLayout.APPLIED_KEY)
+                .map(row -> RowLayout.Applied.decode(row).id())
                 .orElse(LogId.NONE);
     }
 
@@ -271,7 +301,7 @@ public final class KeyValueMachine {
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();
         for (Entry entry : entries) {
-            if (pending.work().isFull()) break;
+            if (pending.cost().isFull()) break;
             index++;
             InvariantViolation.require(
                     entry.index() == index,
@@ -283,8 +313,10 @@ public final class KeyValueMachine {
         LogId last = entries.get(outcomes.size() - 1).id();
         for (StateTable table : tables) table.write(batch);
         batch.put(
-                Family.META, Rows.APPLIED_KEY, new Rows.Applied(last, pending.revision()).encode());
-        execution.batchEnds();
+                ColumnFamily.META,
+                RowLayout.APPLIED_KEY,
+                new RowLayout.Applied(last, pending.revision()).encode());
+        executor.endBatch();
         if (!store.writeAndClear(batch)) {
             events.clear();
             tables.forEach(StateTable::begin);
@@ -296,8 +328,8 @@ public final class KeyValueMachine {
     }
 
     /** About how many bytes of rows the entries of the last {@link #apply} have touched. */
-    public long lastWork() {
-        return pending.work().bytes();
+    public long lastBatchCost() {
+        return pending.cost().bytes();
     }
 
     private Outcome outcome(Entry entry) {
@@ -305,26 +337,26 @@ public final class KeyValueMachine {
             case NO_OP -> NOTHING;
             case MEMBERSHIP -> members.change(entry.payload());
             case COMMAND -> {
-                Rules rules = CommandCodec.rules(entry.payload());
+                ApplyRules rules = CommandCodec.rules(entry.payload());
                 yield outcome(entry.index(), CommandCodec.decode(entry.payload()), rules);
             }
         };
     }
 
-    private Outcome outcome(long index, Command command, Rules rules) {
+    private Outcome outcome(long index, Command command, ApplyRules rules) {
         return switch (command) {
-            case Command.Write write -> execution.execute(write, index, time.now(), rules, batch);
-            case Command.Once once -> once(once, index, rules);
+            case Command.Write write -> executor.execute(write, index, time.now(), rules, batch);
+            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules);
             case Command.RegisterClient register ->
                     clients.register(register, idBase + index, time.now());
-            case Command.KeepClient keep -> clients.keep(keep.client(), time.now());
-            case Command.ForgetClient forget -> clients.forget(forget.client());
+            case Command.KeepAliveClient keep -> clients.keepAlive(keep.client(), time.now());
+            case Command.UnregisterClient purge -> clients.unregister(purge.client());
             case Command.GrantLease grant -> leases.grant(grant, idBase + index, time.now(), rules);
-            case Command.KeepLease keep -> leases.keep(keep.lease(), time.now());
-            case Command.LookAtLease look -> leases.look(look.lease(), time.now());
+            case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now());
+            case Command.LeaseTimeToLive look -> leases.timeToLive(look.lease(), time.now());
             case Command.RevokeLease revoke ->
                     leases.isLive(revoke.lease())
-                            ? execution.end(revoke.lease(), rules, batch)
+                            ? executor.endLease(revoke.lease(), rules, batch)
                             : LeaseTable.unknown(revoke.lease());
             case Command.Compact compact -> history.compact(compact, pending.revision());
             case Command.CompactOlder older ->
@@ -334,31 +366,31 @@ public final class KeyValueMachine {
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
-            case Command.CreateHome create -> directory.create(create, pending::advance);
+            case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
             case Command.ChangeRing change -> directory.change(change, members.now());
             case Command.SetZones set -> directory.set(set);
             case Command.DeleteKeyspace delete -> directory.delete(delete, pending::advance);
-            case Command.Clock clock -> timeGoesOn(clock.nanos(), Rules.OF_VERSION_1);
-            case Command.EndDue due -> timeGoesOn(due.nanos(), Rules.OF_VERSION_2);
+            case Command.Clock clock -> advanceTime(clock.nanos(), ApplyRules.OF_VERSION_1);
+            case Command.ExpireLeases due -> advanceTime(due.nanos(), ApplyRules.OF_VERSION_2);
         };
     }
 
     /** Advances the time. If more is due than one entry may end, the leader writes another one. */
-    private Outcome timeGoesOn(long nanos, Rules rules) {
+    private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);
-        execution.endDue(time.now(), rules, batch);
-        keyspaces.nextDeleted().ifPresent(keyspace -> execution.removeRows(keyspace, rules));
+        executor.expireLeases(time.now(), rules, batch);
+        keyspaces.nextDeleted().ifPresent(keyspace -> executor.removeRows(keyspace, rules));
         return NOTHING;
     }
 
-    private Outcome once(Command.Once once, long index, Rules rules) {
-        return switch (clients.judge(once, time.now())) {
-            case ClientTable.Verdict.Answer(Outcome outcome) -> outcome;
-            case ClientTable.Verdict.Do _ -> {
-                Command.Write write = CommandCodec.decodeWrite(once.change());
-                Outcome outcome = execution.execute(write, index, time.now(), rules, batch);
-                clients.did(once, outcome);
+    private Outcome applyOnce(Command.Once applyOnce, long index, ApplyRules rules) {
+        return switch (clients.deduplicate(applyOnce, time.now())) {
+            case ClientTable.Verdict.Respond(Outcome outcome) -> outcome;
+            case ClientTable.Verdict.Execute _ -> {
+                Command.Write write = CommandCodec.decodeWrite(applyOnce.change());
+                Outcome outcome = executor.execute(write, index, time.now(), rules, batch);
+                clients.recordOutcome(applyOnce, outcome);
                 yield outcome;
             }
         };
@@ -375,7 +407,7 @@ public final class KeyValueMachine {
     }
 
     /** Says for which revisions the state knows an age. */
-    public HistoryMarks historyMarks() {
+    public RevisionTimeMarks historyMarks() {
         return history.marks(revision());
     }
 
@@ -384,24 +416,24 @@ public final class KeyValueMachine {
      *
      * @return false if the store cannot take that now; nothing has then changed
      */
-    public boolean forget(Forgotten rows) {
+    public boolean purge(PurgeRows rows) {
         rows.remove(batch);
         return store.writeAndClear(batch);
     }
 
     /** The changes of the last {@link #apply}, if buffering is enabled. */
-    public KeptEvents events() {
+    public WatchEventBuffer events() {
         return events;
     }
 
     /** The live version of a key. */
     public Optional<Version> get(int keyspace, Bytes key) {
-        Bytes row = Rows.latest(keyspace, key);
+        Bytes row = RowLayout.latest(keyspace, key);
         Optional<Bytes> cached = cache.get(row);
         if (cached.isPresent()) {
             return Optional.of(VersionRow.decode(Bytes.wrap(cached.get().toArray())));
         }
-        Optional<Bytes> stored = store.get(Family.LATEST, row);
+        Optional<Bytes> stored = store.get(ColumnFamily.LATEST, row);
         stored.ifPresent(found -> cache.put(row, found, Bytes.EMPTY));
         return stored.map(VersionRow::decode);
     }

@@ -47,7 +47,7 @@ public final class RowReader {
 
     /** The next byte, 0 to 255. */
     public int unsignedByte() {
-        demand(1);
+        requireBytes(1);
         return row.at(at++) & 0xFF;
     }
 
@@ -58,23 +58,23 @@ public final class RowReader {
             int next = unsignedByte();
             number |= (long) (next & 0x7F) << shift;
             if (next < 0x80) {
-                if (next == 0 && shift > 0) throw broken("has a number with empty bytes");
+                if (next == 0 && shift > 0) throw malformed("has a number with empty bytes");
                 return number;
             }
         }
-        throw broken("has a number over 63 bits");
+        throw malformed("has a number over 63 bits");
     }
 
     /** The next number, which fits an int. */
     public int intVarint() {
         long number = varint();
-        if (number > Integer.MAX_VALUE) throw broken("has a number over 31 bits: " + number);
+        if (number > Integer.MAX_VALUE) throw malformed("has a number over 31 bits: " + number);
         return (int) number;
     }
 
     /** The next eight bytes as a number, the highest byte first. */
     public long fixedLong() {
-        demand(Long.BYTES);
+        requireBytes(Long.BYTES);
         long number = BigEndian.getLong(row, at);
         at += Long.BYTES;
         return number;
@@ -82,7 +82,7 @@ public final class RowReader {
 
     /** The next bytes, sharing the row's array. */
     public Bytes take(int count) {
-        demand(count);
+        requireBytes(count);
         at += count;
         return row.slice(at - count, at);
     }
@@ -100,14 +100,14 @@ public final class RowReader {
     /** The next constant, which is one of these. */
     public <T> T choice(T[] constants) {
         int position = unsignedByte();
-        if (position >= constants.length) throw broken("has the unknown constant " + position);
+        if (position >= constants.length) throw malformed("has the unknown constant " + position);
         return constants[position];
     }
 
     /** The next list, of which {@code element} reads each element. */
     public <T> List<T> list(int sizeMax, Supplier<T> element) {
         int size = intVarint();
-        if (size > sizeMax) throw broken("has a list of " + size);
+        if (size > sizeMax) throw malformed("has a list of " + size);
         List<T> elements = new ArrayList<>();
         while (elements.size() < size) elements.add(element.get());
         return elements;
@@ -131,15 +131,15 @@ public final class RowReader {
 
     /** Checks that nothing is left. */
     public void end() {
-        if (at != row.size()) throw broken("has " + (row.size() - at) + " bytes too many");
+        if (at != row.size()) throw malformed("has " + (row.size() - at) + " bytes too many");
     }
 
-    public InvariantViolation broken(String how) {
+    public InvariantViolation malformed(String how) {
         if (!isTrusted) throw new IllegalArgumentException(what + " " + how);
         return new InvariantViolation(what + " " + how + ", at byte " + at + " of " + row);
     }
 
-    private void demand(int count) {
-        if (count > row.size() - at) throw broken("ends " + count + " bytes too early");
+    private void requireBytes(int count) {
+        if (count > row.size() - at) throw malformed("ends " + count + " bytes too early");
     }
 }

@@ -5,7 +5,8 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * The port to the database below the state machine: four column families of rows in unsigned byte order.
+ * The port to the database below the state machine: four column families of rows in unsigned byte
+ * order.
  *
  * <p>A batch is atomic. It is in memory at once, and on the disk after a flush. After a crash the
  * store holds the state after some batch, the same one for all families, and at least as new as the
@@ -21,7 +22,7 @@ public interface Store extends AutoCloseable {
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
     /** The current value of a row. */
-    Optional<Bytes> get(Family family, Bytes key);
+    Optional<Bytes> get(ColumnFamily family, Bytes key);
 
     /** An empty batch for this store. It can be filled, written and cleared again and again. */
     StoreBatch batch();
@@ -66,7 +67,7 @@ public interface Store extends AutoCloseable {
     boolean flush();
 
     /** The value that the row would have after a crash now. May read the disk. */
-    Optional<Bytes> durable(Family family, Bytes key);
+    Optional<Bytes> durable(ColumnFamily family, Bytes key);
 
     /** About how many bytes the rows take on the disk. */
     long bytes();

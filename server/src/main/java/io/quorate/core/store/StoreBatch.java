@@ -9,21 +9,21 @@ import io.quorate.core.Bytes;
 public interface StoreBatch {
 
     /** Sets a row. */
-    default void put(Family family, Bytes key, Bytes value) {
+    default void put(ColumnFamily family, Bytes key, Bytes value) {
         put(family, key, value, Bytes.EMPTY, Bytes.EMPTY);
     }
 
     /** Sets a row to a value in several parts, so that the caller need not join them. */
-    void put(Family family, Bytes key, Bytes first, Bytes second, Bytes third);
+    void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third);
 
     /** Removes a row if it is there. */
-    void delete(Family family, Bytes key);
+    void delete(ColumnFamily family, Bytes key);
 
     /**
      * Removes the rows of a family between two keys, of which the second is exclusive. This costs
      * as much as the removal of a single row.
      */
-    void deleteRange(Family family, Bytes from, Bytes to);
+    void deleteRange(ColumnFamily family, Bytes from, Bytes to);
 
     /** Drops all changes. */
     void clear();

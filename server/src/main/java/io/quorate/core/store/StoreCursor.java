@@ -5,10 +5,8 @@ import io.quorate.core.Bytes;
 /** A position in a family's ascending rows, or after the last of them. For one thread at a time. */
 public interface StoreCursor extends AutoCloseable {
 
-    /**
-     * Skipping this many tombstones costs about as much as starting the scan again after them.
-     */
-    int PASSES_PER_SEEK = 64;
+    /** Skipping this many tombstones costs about as much as starting the scan again after them. */
+    int SKIPS_PER_SEEK = 64;
 
     /** Whether the cursor is at a row. */
     boolean isValid();
@@ -30,7 +28,7 @@ public interface StoreCursor extends AutoCloseable {
      * determine how long the search for the next row takes. Only the thread that created the cursor
      * may ask. A store that cannot tell returns 0.
      */
-    default long passed() {
+    default long skipped() {
         return 0;
     }
 

@@ -11,13 +11,13 @@ import java.util.Optional;
 public interface StoreView extends AutoCloseable {
 
     /** The row's value at that moment. */
-    Optional<Bytes> get(Family family, Bytes key);
+    Optional<Bytes> get(ColumnFamily family, Bytes key);
 
     /**
      * The rows of a family between two keys, of which the second is exclusive. The cursor begins at
      * the first row. Close it before the view.
      */
-    StoreCursor cursor(Family family, Bytes from, Bytes to);
+    StoreCursor cursor(ColumnFamily family, Bytes from, Bytes to);
 
     @Override
     void close();

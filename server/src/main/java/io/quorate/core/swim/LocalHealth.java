@@ -1,34 +1,34 @@
 package io.quorate.core.swim;
 
 /**
- * The local health multiplier (Lifeguard, IV.A): a higher score means that this member is slower. A slow member misses acks that were sent
- * in time, so it waits longer for them.
+ * The local health multiplier (Lifeguard, IV.A): a higher score means that this member is slower. A
+ * slow member misses acks that were sent in time, so it waits longer for them.
  */
 final class LocalHealth {
 
-    private static final int SLOWNESS_MAX = 8;
+    private static final int SCORE_MAX = 8;
 
-    private final Pace pace;
-    private int slowness;
+    private final SwimTiming timing;
+    private int score;
 
-    LocalHealth(Pace pace) {
-        this.pace = pace;
+    LocalHealth(SwimTiming timing) {
+        this.timing = timing;
     }
 
     void worsen() {
-        slowness = Math.min(slowness + 1, SLOWNESS_MAX);
+        score = Math.min(score + 1, SCORE_MAX);
     }
 
     void improve() {
-        slowness = Math.max(slowness - 1, 0);
+        score = Math.max(score - 1, 0);
     }
 
-    int slowness() {
-        return slowness;
+    int score() {
+        return score;
     }
 
     /** The timeout of a probe. */
-    long patienceNanos() {
-        return pace.periodNanos() * (slowness + 1);
+    long timeoutNanos() {
+        return timing.periodNanos() * (score + 1);
     }
 }

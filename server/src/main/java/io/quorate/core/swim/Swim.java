@@ -11,18 +11,19 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One member's failure detector. {@link Probing} finds those that do not respond, {@link Judging}
- * gives them time to refute that, and {@link Voice} sends. This class dispatches, and acknowledges the probes of others.
+ * One member's failure detector. {@link Prober} finds those that do not respond, {@link Suspicions}
+ * gives them time to refute that, and {@link MessageSender} sends. This class dispatches, and
+ * acknowledges the probes of others.
  */
 public final class Swim implements Machine<SwimInput, SwimEffect> {
 
     private final NodeId self;
-    private final Pace pace;
-    private final Circle circle;
+    private final SwimTiming timing;
+    private final ProbeOrder probeOrder;
     private final LocalHealth health;
-    private final Voice voice;
-    private final Judging judging;
-    private final Probing probing;
+    private final MessageSender sender;
+    private final Suspicions suspicions;
+    private final Prober prober;
     private final List<SwimEffect> effects = new ArrayList<>();
     private long wakeNanos;
     private long refutations;
@@ -33,36 +34,37 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
      * @param periodNanos from one probe to the next; at least four round trips
      */
     public Swim(NodeId self, long periodNanos, RandomGenerator random) {
-        var rumours = new Rumours();
+        var gossip = new GossipQueue();
         this.self = self;
-        this.pace = new Pace(periodNanos);
-        this.circle = new Circle(random);
-        this.health = new LocalHealth(pace);
-        this.voice = new Voice(self, circle, rumours, effects::add);
-        this.judging = new Judging(pace, circle, health, rumours, voice, effects::add);
-        this.probing = new Probing(pace, circle, health, voice, judging);
+        this.timing = new SwimTiming(periodNanos);
+        this.probeOrder = new ProbeOrder(random);
+        this.health = new LocalHealth(timing);
+        this.sender = new MessageSender(self, probeOrder, gossip, effects::add);
+        this.suspicions = new Suspicions(timing, probeOrder, health, gossip, sender, effects::add);
+        this.prober = new Prober(timing, probeOrder, health, sender, suspicions);
     }
 
     @Override
     public List<SwimEffect> step(long nowNanos, SwimInput input) {
-        if (circle.members() > 1 && nowNanos - wakeNanos > pace.lateNanosMax()) resume(nowNanos);
+        if (probeOrder.members() > 1 && nowNanos - wakeNanos > timing.lateNanosMax())
+            resume(nowNanos);
         switch (input) {
             case SwimInput.Peers(List<NodeId> peers) -> {
-                circle.become(nowNanos, peers).forEach(judging::forget);
-                probing.begin(nowNanos);
+                probeOrder.setMembers(nowNanos, peers).forEach(suspicions::remove);
+                prober.begin(nowNanos);
             }
-            case SwimInput.Linked(NodeId peer) -> circle.find(peer).ifPresent(voice::ping);
-            case SwimInput.Received(SwimMessage message, Way way) -> {
-                if (message.to().equals(self)) receive(nowNanos, message, way);
+            case SwimInput.Linked(NodeId peer) -> probeOrder.find(peer).ifPresent(sender::ping);
+            case SwimInput.Received(SwimMessage message, SwimTransport transport) -> {
+                if (message.to().equals(self)) receive(nowNanos, message, transport);
             }
-            case SwimInput.Tick(List<NodeId> talkers) -> {
-                probing.tick(nowNanos, talkers);
-                judging.tick(nowNanos);
+            case SwimInput.Tick(List<NodeId> activePeers) -> {
+                prober.tick(nowNanos, activePeers);
+                suspicions.tick(nowNanos);
             }
         }
         var alarm = new Alarm(nowNanos);
-        probing.arm(alarm);
-        judging.arm(alarm);
+        prober.arm(alarm);
+        suspicions.arm(alarm);
         wakeNanos = alarm.nanos();
         List<SwimEffect> all = List.copyOf(effects);
         effects.clear();
@@ -77,56 +79,63 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
     /** This member was paused, so the silence of the others says nothing about them. */
     private void resume(long nowNanos) {
         health.worsen();
-        judging.repeatLastCalls();
-        probing.begin(nowNanos);
+        suspicions.repeatFinalPings();
+        prober.begin(nowNanos);
     }
 
-    private void receive(long nowNanos, SwimMessage message, Way way) {
+    private void receive(long nowNanos, SwimMessage message, SwimTransport transport) {
         boolean hasRefuted = false;
-        for (News news : message.news()) {
-            if (news.member().equals(self)) hasRefuted |= voice.refute(news);
-            else circle.find(news.member()).ifPresent(peer -> judging.hear(nowNanos, peer, news));
+        for (MemberUpdate update : message.updates()) {
+            if (update.member().equals(self)) hasRefuted |= sender.refute(update);
+            else
+                probeOrder
+                        .find(update.member())
+                        .ifPresent(peer -> suspicions.receive(nowNanos, peer, update));
         }
         switch (message.kind()) {
-            case PING -> pinged(message.from(), message.probe(), way);
-            case ACK -> acknowledged(message.from(), message.probe(), way);
-            case RECEIPT -> probing.witnessed(message.probe(), message.from());
+            case PING -> pinged(message.from(), message.probe(), transport);
+            case ACK -> acknowledged(message.from(), message.probe(), transport);
+            case RECEIPT -> prober.receiptReceived(message.probe(), message.from());
         }
         if (hasRefuted) refuted(message);
     }
 
     /** Unknown nodes get an ack too: a new member is probed before its log names the others. */
-    private void pinged(NodeId from, Probe probe, Way way) {
+    private void pinged(NodeId from, Probe probe, SwimTransport transport) {
         if (probe.target().equals(self)) {
-            voice.send(from, Kind.ACK, probe, way);
+            sender.send(from, Kind.ACK, probe, transport);
         } else if (probe.prober().equals(from)) {
-            voice.send(from, Kind.RECEIPT, probe, way);
-            voice.send(probe.target(), Kind.PING, probe);
+            sender.send(from, Kind.RECEIPT, probe, transport);
+            sender.send(probe.target(), Kind.PING, probe);
         }
     }
 
-    private void acknowledged(NodeId from, Probe probe, Way way) {
+    private void acknowledged(NodeId from, Probe probe, SwimTransport transport) {
         boolean isFirstHand = probe.target().equals(from);
-        if (isFirstHand && way == Way.DATAGRAM) circle.find(from).ifPresent(peer -> peer.way = way);
-        if (probe.prober().equals(self)) probing.acknowledged(probe);
-        else if (isFirstHand) voice.send(probe.prober(), Kind.ACK, probe);
+        if (isFirstHand && transport == SwimTransport.DATAGRAM)
+            probeOrder.find(from).ifPresent(peer -> peer.transport = transport);
+        if (probe.prober().equals(self)) prober.acknowledged(probe);
+        else if (isFirstHand) sender.send(probe.prober(), Kind.ACK, probe);
     }
 
-    /** The sender of an accusation gets the refutation at once. The ack of a ping already carries it. */
+    /**
+     * The sender of an accusation gets the refutation at once. The ack of a ping already carries
+     * it.
+     */
     private void refuted(SwimMessage accusing) {
         refutations++;
         health.worsen();
-        if (accusing.kind() != Kind.PING) circle.find(accusing.from()).ifPresent(voice::ping);
+        if (accusing.kind() != Kind.PING) probeOrder.find(accusing.from()).ifPresent(sender::ping);
     }
 
     /** What this member knows now. */
     public SwimStatus status() {
-        var verdicts = new TreeMap<NodeId, Verdict>();
+        var liveness = new TreeMap<NodeId, MemberLiveness>();
         var byDatagram = new ArrayList<NodeId>();
-        for (Peer peer : circle.peers()) {
-            verdicts.put(peer.id, peer.verdict);
-            if (peer.way == Way.DATAGRAM) byDatagram.add(peer.id);
+        for (MemberState peer : probeOrder.peers()) {
+            liveness.put(peer.id, peer.liveness);
+            if (peer.transport == SwimTransport.DATAGRAM) byDatagram.add(peer.id);
         }
-        return new SwimStatus(verdicts, byDatagram, health.slowness(), refutations);
+        return new SwimStatus(liveness, byDatagram, health.score(), refutations);
     }
 }

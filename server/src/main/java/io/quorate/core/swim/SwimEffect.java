@@ -6,8 +6,9 @@ import io.quorate.core.NodeId;
 public sealed interface SwimEffect {
 
     /** Send a message, or drop it if that transport is closed. */
-    record Send(SwimMessage message, Way way) implements SwimEffect {}
+    record Send(SwimMessage message, SwimTransport transport) implements SwimEffect {}
 
     /** The liveness of a member has changed. The first and the last one are unknown. */
-    record Judged(NodeId member, Verdict before, Verdict now) implements SwimEffect {}
+    record LivenessChanged(NodeId member, MemberLiveness before, MemberLiveness now)
+            implements SwimEffect {}
 }

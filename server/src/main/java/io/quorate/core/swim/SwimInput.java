@@ -14,12 +14,12 @@ public sealed interface SwimInput {
     record Linked(NodeId peer) implements SwimInput {}
 
     /** A message has arrived. */
-    record Received(SwimMessage message, Way way) implements SwimInput {}
+    record Received(SwimMessage message, SwimTransport transport) implements SwimInput {}
 
     /**
      * {@link Swim#wakeNanos} has come. An early tick does no harm.
      *
-     * @param talkers the nodes whose links have brought other messages in the last half period
+     * @param activePeers the nodes whose links have brought other messages in the last half period
      */
-    record Tick(List<NodeId> talkers) implements SwimInput {}
+    record Tick(List<NodeId> activePeers) implements SwimInput {}
 }

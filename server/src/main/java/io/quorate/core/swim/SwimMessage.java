@@ -9,10 +9,11 @@ import java.util.List;
  *
  * @param to whom it is meant for, because another member may have taken over the address
  */
-public record SwimMessage(NodeId from, NodeId to, Kind kind, Probe probe, List<News> news) {
+public record SwimMessage(
+        NodeId from, NodeId to, Kind kind, Probe probe, List<MemberUpdate> updates) {
 
     /** With this many bytes of updates and the longest ids, a message still fits a datagram. */
-    static final int NEWS_BYTES_MAX = 900;
+    static final int UPDATES_BYTES_MAX = 900;
 
     /** The steps. Their order is part of the format of datagrams. */
     public enum Kind {

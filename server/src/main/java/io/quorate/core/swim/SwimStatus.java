@@ -10,25 +10,26 @@ import java.util.TreeSet;
 /**
  * What a member knows at a moment.
  *
- * @param verdicts of all others that it probes
+ * @param liveness of all others that it probes
  * @param byDatagram those of them that acknowledge its datagrams
- * @param slowness from 0 to 8: by how many periods it extends each probe's timeout, because it is slow itself
+ * @param localHealthScore from 0 to 8: by how many periods it extends each probe's timeout, because
+ *     it is slow itself
  * @param refutations how often it has refuted an accusation
  */
 public record SwimStatus(
-        SortedMap<NodeId, Verdict> verdicts,
+        SortedMap<NodeId, MemberLiveness> liveness,
         List<NodeId> byDatagram,
-        int slowness,
+        int localHealthScore,
         long refutations) {
 
     /** The liveness of any node. */
-    public Verdict on(NodeId member) {
-        return verdicts.getOrDefault(member, Verdict.UNKNOWN);
+    public MemberLiveness on(NodeId member) {
+        return liveness.getOrDefault(member, MemberLiveness.UNKNOWN);
     }
 
     /** The members with this liveness. */
-    public SortedSet<NodeId> all(Verdict verdict) {
-        var all = new TreeSet<>(verdicts.keySet());
+    public SortedSet<NodeId> all(MemberLiveness verdict) {
+        var all = new TreeSet<>(liveness.keySet());
         all.removeIf(member -> on(member) != verdict);
         return all;
     }

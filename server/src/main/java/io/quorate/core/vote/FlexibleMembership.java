@@ -14,7 +14,7 @@ import java.util.SortedSet;
  */
 final class FlexibleMembership implements Membership {
 
-    private final MajorityMembership standings;
+    private final MajorityMembership majority;
     private final Set<NodeId> voters;
     private final int writeQuorum;
 
@@ -22,24 +22,24 @@ final class FlexibleMembership implements Membership {
      * @param writeQuorum less than a majority of the voters
      */
     FlexibleMembership(Set<NodeId> voters, Set<NodeId> learners, int writeQuorum) {
-        this.standings = new MajorityMembership(voters, learners);
+        this.majority = new MajorityMembership(voters, learners);
         this.voters = voters;
         this.writeQuorum = writeQuorum;
     }
 
     @Override
     public SortedSet<NodeId> members() {
-        return standings.members();
+        return majority.members();
     }
 
     @Override
     public boolean isVoter(NodeId node) {
-        return standings.isVoter(node);
+        return majority.isVoter(node);
     }
 
     @Override
     public boolean isLearner(NodeId node) {
-        return standings.isLearner(node);
+        return majority.isLearner(node);
     }
 
     @Override

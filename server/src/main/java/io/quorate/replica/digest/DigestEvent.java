@@ -19,13 +19,13 @@ public sealed interface DigestEvent {
      *
      * @param majority the members that can supply a correct state; empty if unknown
      */
-    record Condemned(SortedSet<NodeId> majority) implements DigestEvent {}
+    record Quarantined(SortedSet<NodeId> majority) implements DigestEvent {}
 
     /** This node replaced its state with a correct one. */
     record Replaced() implements DigestEvent {}
 
     /** This node suspected its state after a restart, and a scrub has found all rows intact. */
-    record Acquitted() implements DigestEvent {}
+    record Cleared() implements DigestEvent {}
 
     /**
      * A scrub of the store has ended.

@@ -1,6 +1,6 @@
 package io.quorate.replica.digest;
 
-import io.quorate.replica.snapshot.ByteRate;
+import io.quorate.replica.snapshot.ByteRateLimiter;
 
 /**
  * How often members compare and scrub their states.
@@ -22,8 +22,8 @@ public record DigestLimits(long periodNanos, long scrubBytesPerSecond, long scru
     }
 
     /** An unused rate for scrubs. */
-    public ByteRate newScrubRate() {
-        return new ByteRate(scrubBytesPerSecond, Scrub.PIECE_BYTES);
+    public ByteRateLimiter newScrubRate() {
+        return new ByteRateLimiter(scrubBytesPerSecond, Scrubber.STEP_BYTES);
     }
 
     boolean compares() {

@@ -1,21 +1,25 @@
 package io.quorate.replica.digest;
 
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.PeerMessage;
 
 /**
  * A member's digest report to the leader on its state.
  *
- * @param index the entry after which the report describes the state; 0 in a {@link #wish}
+ * @param index the entry after which the report describes the state; 0 in a {@link
+ *     #comparisonRequest}
  */
-public record DigestMessage(long index, Said said) implements PeerMessage {
+public record DigestMessage(long index, Result claim) implements PeerMessage {
 
-    /** Requests a comparison from the leader. Its digest belongs to no entry, and counts in no comparison. */
-    static DigestMessage wish(Said said) {
-        return new DigestMessage(0, said);
+    /**
+     * Requests a comparison from the leader. Its digest belongs to no entry, and counts in no
+     * comparison.
+     */
+    static DigestMessage comparisonRequest(Result claim) {
+        return new DigestMessage(0, claim);
     }
 
-    boolean isWish() {
+    boolean isComparisonRequest() {
         return index == 0;
     }
 

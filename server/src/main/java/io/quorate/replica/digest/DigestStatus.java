@@ -9,7 +9,7 @@ import io.quorate.core.command.DigestVerdict;
  *
  * @param reports the members' latest reports in the log
  * @param verdict the verdict on those reports
- * @param isSound whether this replica serves its state
+ * @param isHealthy whether this replica serves its state
  * @param appliedIndex the last entry that this replica has applied
  * @param digest the digest of its own state after that entry
  * @param scrubBytes the bytes that the current scrub has read; 0 if there is none
@@ -17,7 +17,7 @@ import io.quorate.core.command.DigestVerdict;
 public record DigestStatus(
         DigestReports reports,
         DigestVerdict verdict,
-        boolean isSound,
+        boolean isHealthy,
         long appliedIndex,
         Digest digest,
         long scrubBytes) {}

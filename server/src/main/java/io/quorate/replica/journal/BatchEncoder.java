@@ -1,10 +1,10 @@
 package io.quorate.replica.journal;
 
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,7 +17,7 @@ final class BatchEncoder {
     private static final int FIRST_BYTES = 64 << 10;
 
     /** The most bytes after the last record: zeros and the trailer. */
-    private static final int TAIL_BYTES = 7 + Layout.BATCH_TRAILER_BYTES;
+    private static final int TAIL_BYTES = 7 + JournalFormat.BATCH_TRAILER_BYTES;
 
     private final int bytesMax;
     private final CRC32C crc = new CRC32C();
@@ -38,12 +38,12 @@ final class BatchEncoder {
 
     /** Begins a batch, and drops the content of the buffer. */
     void begin() {
-        buffer.clear().position(Layout.BATCH_HEADER_BYTES);
+        buffer.clear().position(JournalFormat.BATCH_HEADER_BYTES);
         highestRound = 0;
     }
 
     boolean isEmpty() {
-        return buffer.position() == Layout.BATCH_HEADER_BYTES;
+        return buffer.position() == JournalFormat.BATCH_HEADER_BYTES;
     }
 
     /** Whether a record of this size still fits into the batch. */
@@ -53,7 +53,7 @@ final class BatchEncoder {
 
     /** The bytes that the batch takes in a segment so far, padding included. */
     int bytes() {
-        return Layout.batchBytes(buffer.position());
+        return JournalFormat.batchBytes(buffer.position());
     }
 
     /** Where the records end, from the beginning of the batch. */
@@ -61,82 +61,92 @@ final class BatchEncoder {
         return buffer.position();
     }
 
-    void record(GroupId group, Durable record) {
+    void record(GroupId group, JournalRecord record) {
         switch (record) {
-            case Durable.Promised promised -> promise(group, promised.promise());
-            case Durable.Truncated truncated -> truncateSuffix(group, truncated.from());
-            case Durable.Rebased rebased -> rebase(group, rebased.base());
-            case Durable.Mended mended -> header(group.value(), Layout.MENDED, (byte) 0, 0);
-            case Durable.Reaccepted run -> reaccepted(group, run);
-            case Durable.Learned(long index) -> learned(group, index);
-            case Durable.Committed(long index) -> committed(group, index);
-            case Durable.Superseded(long index) -> compactionPoint(group, index);
-            case Durable.Written written -> {
+            case JournalRecord.Promised promised -> promise(group, promised.hardState());
+            case JournalRecord.Truncated truncated -> truncateSuffix(group, truncated.from());
+            case JournalRecord.Rebased rebased -> rebase(group, rebased.base());
+            case JournalRecord.Repaired repaired ->
+                    header(group.value(), JournalFormat.REPAIRED, (byte) 0, 0);
+            case JournalRecord.Reaccepted run -> reaccepted(group, run);
+            case JournalRecord.Learned(long index) -> learned(group, index);
+            case JournalRecord.Committed(long index) -> committed(group, index);
+            case JournalRecord.Superseded(long index) -> compactionPoint(group, index);
+            case JournalRecord.Written written -> {
                 for (Entry entry : written.entries()) entry(group, entry);
             }
         }
     }
 
     void entry(GroupId group, Entry entry) {
-        int body = Layout.ENTRY_BODY_BYTES + entry.payload().size();
-        header(group.value(), Layout.ENTRY, Layout.code(entry.kind()), body);
+        int body = JournalFormat.ENTRY_BODY_BYTES + entry.payload().size();
+        header(group.value(), JournalFormat.ENTRY, JournalFormat.code(entry.kind()), body);
         buffer.putLong(entry.index()).putLong(entry.term());
         entry.payload().writeTo(buffer);
     }
 
-    void promise(GroupId group, Promise promise) {
+    void promise(GroupId group, HardState promise) {
         highestRound = Math.max(highestRound, promise.round());
         String name = promise.node().map(node -> node.name()).orElse("");
         int at = buffer.position();
-        header(group.value(), Layout.PROMISE, (byte) 0, 8 + name.length());
-        buffer.putShort(at + Layout.RECORD_QUIET, Layout.quiet(promise.quietNanos()));
+        header(group.value(), JournalFormat.PROMISE, (byte) 0, 8 + name.length());
+        buffer.putShort(
+                at + JournalFormat.RECORD_QUIET, JournalFormat.quiet(promise.leasePromiseNanos()));
         buffer.putLong(promise.round()).put(name.getBytes(StandardCharsets.US_ASCII));
     }
 
     private void truncateSuffix(GroupId group, long from) {
-        header(group.value(), Layout.TRUNCATE_SUFFIX, (byte) 0, 8);
+        header(group.value(), JournalFormat.TRUNCATE_SUFFIX, (byte) 0, 8);
         buffer.putLong(from);
     }
 
     void compactionPoint(GroupId group, long index) {
-        header(group.value(), Layout.COMPACTION_POINT, (byte) 0, 8);
+        header(group.value(), JournalFormat.COMPACTION_POINT, (byte) 0, 8);
         buffer.putLong(index);
     }
 
     private void rebase(GroupId group, LogId base) {
-        header(group.value(), Layout.REBASE, (byte) 0, 16);
+        header(group.value(), JournalFormat.REBASE, (byte) 0, 16);
         buffer.putLong(base.index()).putLong(base.term());
     }
 
-    private void reaccepted(GroupId group, Durable.Reaccepted run) {
-        header(group.value(), Layout.REACCEPTED, (byte) 0, Layout.REACCEPTED_BODY_BYTES);
+    private void reaccepted(GroupId group, JournalRecord.Reaccepted run) {
+        header(
+                group.value(),
+                JournalFormat.REACCEPTED,
+                (byte) 0,
+                JournalFormat.REACCEPTED_BODY_BYTES);
         buffer.putLong(run.first()).putLong(run.last()).putLong(run.round());
     }
 
     void learned(GroupId group, long index) {
-        header(group.value(), Layout.LEARNED, (byte) 0, 8);
+        header(group.value(), JournalFormat.LEARNED, (byte) 0, 8);
         buffer.putLong(index);
     }
 
     /** A compaction point of 0 releases nothing. */
     void committed(GroupId group, long index) {
-        header(group.value(), Layout.COMPACTION_POINT, (byte) 0, Layout.COMMITTED_BODY_BYTES);
+        header(
+                group.value(),
+                JournalFormat.COMPACTION_POINT,
+                (byte) 0,
+                JournalFormat.COMMITTED_BODY_BYTES);
         buffer.putLong(0).putLong(index);
     }
 
     void oldestSegment(long number) {
-        header(0, Layout.OLDEST_SEGMENT, (byte) 0, 8);
+        header(0, JournalFormat.OLDEST_SEGMENT, (byte) 0, 8);
         buffer.putLong(number);
     }
 
     /** Records that the logs continue from where they stood after a batch. */
-    void resumed(long behindSequence, long round) {
-        header(0, Layout.RESUMED, (byte) 0, 16);
-        buffer.putLong(behindSequence).putLong(round);
+    void resumed(long afterSequence, long round) {
+        header(0, JournalFormat.RESUMED, (byte) 0, 16);
+        buffer.putLong(afterSequence).putLong(round);
     }
 
     private void header(int group, byte kind, byte entryKind, int body) {
-        reserve(Layout.RECORD_HEADER_BYTES + body);
+        reserve(JournalFormat.RECORD_HEADER_BYTES + body);
         buffer.putInt(body).put(kind).put(entryKind).putShort((short) 0).putInt(group);
     }
 
@@ -166,16 +176,16 @@ final class BatchEncoder {
      */
     Sealed seal(long sequence, long identity, int previousCrc, long roundBefore) {
         int end = buffer.position();
-        buffer.putInt(0, Layout.BATCH_MAGIC);
-        buffer.putInt(Layout.BATCH_LENGTH, end - Layout.BATCH_HEADER_BYTES);
-        buffer.putLong(Layout.BATCH_SEQUENCE, sequence);
-        buffer.putLong(Layout.BATCH_IDENTITY, identity);
-        buffer.putInt(Layout.BATCH_PREVIOUS_CRC, previousCrc);
+        buffer.putInt(0, JournalFormat.BATCH_MAGIC);
+        buffer.putInt(JournalFormat.BATCH_LENGTH, end - JournalFormat.BATCH_HEADER_BYTES);
+        buffer.putLong(JournalFormat.BATCH_SEQUENCE, sequence);
+        buffer.putLong(JournalFormat.BATCH_IDENTITY, identity);
+        buffer.putInt(JournalFormat.BATCH_PREVIOUS_CRC, previousCrc);
         long round = Math.max(roundBefore, highestRound);
-        buffer.putLong(Layout.BATCH_ROUND, round);
+        buffer.putLong(JournalFormat.BATCH_ROUND, round);
         int sum = crc(crc, buffer, 0, end);
-        buffer.putInt(Layout.BATCH_CRC, sum);
-        while (buffer.position() < Layout.align(end)) buffer.put((byte) 0);
+        buffer.putInt(JournalFormat.BATCH_CRC, sum);
+        while (buffer.position() < JournalFormat.align(end)) buffer.put((byte) 0);
         buffer.putLong(identity + sequence);
         buffer.flip();
         return new Sealed(buffer, sum, round);
@@ -185,8 +195,8 @@ final class BatchEncoder {
     static int crc(CRC32C crc, ByteBuffer buffer, int from, int to) {
         ByteBuffer view = buffer.duplicate();
         crc.reset();
-        crc.update(view.limit(from + Layout.BATCH_CRC).position(from));
-        crc.update(view.limit(to).position(from + Layout.BATCH_CRC + 4));
+        crc.update(view.limit(from + JournalFormat.BATCH_CRC).position(from));
+        crc.update(view.limit(to).position(from + JournalFormat.BATCH_CRC + 4));
         return (int) crc.getValue();
     }
 }

@@ -48,37 +48,39 @@ final class BatchReader {
     }
 
     /**
-     * Loads the batch at an offset. Returns false if there is no complete and intact batch of
-     * this journal.
+     * Loads the batch at an offset. Returns false if there is no complete and intact batch of this
+     * journal.
      */
     boolean load(int offset) throws IOException {
         if (loadedAt == offset) return true;
         loadedAt = -1;
-        if (offset > segment.bytes - Layout.BATCH_HEADER_BYTES) return false;
-        show(offset, Layout.BATCH_HEADER_BYTES);
+        if (offset > segment.bytes - JournalFormat.BATCH_HEADER_BYTES) return false;
+        moveWindow(offset, JournalFormat.BATCH_HEADER_BYTES);
         int header = at(offset);
-        int bytes = window.getInt(header + Layout.BATCH_LENGTH);
-        if (window.getInt(header) != Layout.BATCH_MAGIC) return false;
-        if (window.getLong(header + Layout.BATCH_IDENTITY) != identity) return false;
-        if (bytes < 0 || bytes > segment.bytes - Layout.BATCH_HEADER_BYTES - offset) return false;
-        int whole = Layout.BATCH_HEADER_BYTES + bytes;
-        if (Layout.batchBytes(whole) > segment.bytes - offset) return false;
-        show(offset, Layout.batchBytes(whole));
+        int bytes = window.getInt(header + JournalFormat.BATCH_LENGTH);
+        if (window.getInt(header) != JournalFormat.BATCH_MAGIC) return false;
+        if (window.getLong(header + JournalFormat.BATCH_IDENTITY) != identity) return false;
+        if (bytes < 0 || bytes > segment.bytes - JournalFormat.BATCH_HEADER_BYTES - offset)
+            return false;
+        int whole = JournalFormat.BATCH_HEADER_BYTES + bytes;
+        if (JournalFormat.batchBytes(whole) > segment.bytes - offset) return false;
+        moveWindow(offset, JournalFormat.batchBytes(whole));
         header = at(offset);
-        int claimed = window.getInt(header + Layout.BATCH_CRC);
+        int claimed = window.getInt(header + JournalFormat.BATCH_CRC);
         if (BatchEncoder.crc(crc, window, header, header + whole) != claimed) return false;
-        sequence = window.getLong(header + Layout.BATCH_SEQUENCE);
-        if (window.getLong(header + Layout.align(whole)) != identity + sequence) return false;
+        sequence = window.getLong(header + JournalFormat.BATCH_SEQUENCE);
+        if (window.getLong(header + JournalFormat.align(whole)) != identity + sequence)
+            return false;
         loadedAt = offset;
         length = bytes;
-        previousCrc = window.getInt(header + Layout.BATCH_PREVIOUS_CRC);
-        round = window.getLong(header + Layout.BATCH_ROUND);
+        previousCrc = window.getInt(header + JournalFormat.BATCH_PREVIOUS_CRC);
+        round = window.getLong(header + JournalFormat.BATCH_ROUND);
         sum = claimed;
         return true;
     }
 
     /** Moves the window to a part of the segment, which must lie within it. */
-    void show(int offset, int bytes) throws IOException {
+    void moveWindow(int offset, int bytes) throws IOException {
         if (offset >= windowAt && offset + bytes <= windowAt + window.limit()) return;
         int wanted = Math.min(Math.max(bytes, WINDOW_BYTES), segment.bytes - offset);
         if (window.capacity() < wanted) window = allocate(wanted);
@@ -109,7 +111,7 @@ final class BatchReader {
 
     /** Where the loaded batch's records begin. */
     int recordsFrom() {
-        return loadedAt + Layout.BATCH_HEADER_BYTES;
+        return loadedAt + JournalFormat.BATCH_HEADER_BYTES;
     }
 
     /** Where they end. */
@@ -119,7 +121,7 @@ final class BatchReader {
 
     /** Where the next batch begins. */
     int next() {
-        return Layout.align(recordsTo()) + Layout.BATCH_TRAILER_BYTES;
+        return JournalFormat.align(recordsTo()) + JournalFormat.BATCH_TRAILER_BYTES;
     }
 
     long sequence() {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A directory of files, as the journal needs it. Created, renamed and deleted files are durable
- * only after {@link #forceDirectory}, and written bytes only after {@link DiskFile#force}.
+ * only after {@link #syncDirectory}, and written bytes only after {@link DiskFile#sync}.
  *
  * <p>Another thread than the journal's may call {@link #create}, {@link #delete} and the methods of
  * a created file. So it can prepare a segment while the journal writes.
@@ -23,9 +23,10 @@ public interface Disk {
     List<Name> list() throws IOException;
 
     /**
-     * Creates a file of this size. All its bytes are zero and allocated, so writes within them need no more space.
+     * Creates a file of this size. All its bytes are zero and allocated, so writes within them need
+     * no more space.
      *
-     * @throws DiskFull if there is no space; a part of the file may be left
+     * @throws DiskFullException if there is no space; a part of the file may be left
      * @throws IOException also if the name is taken
      */
     DiskFile create(String name, long bytes) throws IOException;
@@ -40,7 +41,7 @@ public interface Disk {
     void rename(String from, String to) throws IOException;
 
     /** Makes created, renamed and deleted files durable. */
-    void forceDirectory() throws IOException;
+    void syncDirectory() throws IOException;
 
     /**
      * A number that no outsider can guess, which marks a new journal. So bytes that a client sends

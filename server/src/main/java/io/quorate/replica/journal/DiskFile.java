@@ -9,7 +9,7 @@ public interface DiskFile extends AutoCloseable {
     /** How many bytes it has. */
     long size() throws IOException;
 
-    /** Writes all that remains in the buffer. Not durable before {@link #force}. */
+    /** Writes all that remains in the buffer. Not durable before {@link #sync}. */
     void write(long offset, ByteBuffer from) throws IOException;
 
     /**
@@ -20,10 +20,10 @@ public interface DiskFile extends AutoCloseable {
     int read(long offset, ByteBuffer into) throws IOException;
 
     /**
-     * Makes everything written durable (fsync). After a failure, the content is unknown, and another call
-     * might report success for lost data. So the file must not be used any more.
+     * Makes everything written durable (fsync). After a failure, the content is unknown, and
+     * another call might report success for lost data. So the file must not be used any more.
      */
-    void force() throws IOException;
+    void sync() throws IOException;
 
     @Override
     void close() throws IOException;

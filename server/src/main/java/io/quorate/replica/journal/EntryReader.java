@@ -26,8 +26,8 @@ final class EntryReader {
      *
      * @param bytesMax by {@link Entry#bytes}; a single entry may be larger
      */
-    List<Entry> read(GroupId group, GroupLog log, long from, long to, long bytesMax)
-            throws IOException, JournalDamaged {
+    List<Entry> read(GroupId group, GroupIndex log, long from, long to, long bytesMax)
+            throws IOException, JournalCorruptException {
         List<Entry> entries = new ArrayList<>();
         long left = bytesMax;
         Extent extent = log.at(from);
@@ -39,8 +39,8 @@ final class EntryReader {
     }
 
     /** The same up to the first gap; none if the first entry is not held. */
-    List<Entry> readWithoutGap(GroupId group, GroupLog log, long from, long to, long bytesMax)
-            throws IOException, JournalDamaged {
+    List<Entry> readWithoutGap(GroupId group, GroupIndex log, long from, long to, long bytesMax)
+            throws IOException, JournalCorruptException {
         List<Entry> entries = new ArrayList<>();
         long next = from;
         long left = bytesMax;
@@ -54,7 +54,8 @@ final class EntryReader {
     }
 
     /** Whether exactly this entry is held. */
-    boolean holds(GroupId group, GroupLog log, LogId id) throws IOException, JournalDamaged {
+    boolean holds(GroupId group, GroupIndex log, LogId id)
+            throws IOException, JournalCorruptException {
         List<Entry> there = readWithoutGap(group, log, id.index(), id.index(), 1);
         return !there.isEmpty() && there.getFirst().id().equals(id);
     }
@@ -68,7 +69,7 @@ final class EntryReader {
      */
     private long read(
             GroupId group, Extent extent, long from, long to, long bytesMax, List<Entry> into)
-            throws IOException, JournalDamaged {
+            throws IOException, JournalCorruptException {
         long left = bytesMax;
         long next = from;
         long last = Math.min(to, extent.last);
@@ -76,7 +77,7 @@ final class EntryReader {
         reader.open(extent.segment);
         while (next <= last) {
             if (batchAt >= extent.recordsTo || !reader.load(batchAt)) {
-                throw JournalDamaged.at(
+                throw JournalCorruptException.at(
                         extent.segment.name, batchAt, "a batch that was sound before is not now");
             }
             int end = Math.min(reader.recordsTo(), extent.recordsTo);
@@ -92,7 +93,7 @@ final class EntryReader {
                     into.add(entry);
                     next++;
                 }
-                offset += Layout.RECORD_HEADER_BYTES + body;
+                offset += JournalFormat.RECORD_HEADER_BYTES + body;
             }
             batchAt = reader.next();
         }
@@ -100,18 +101,18 @@ final class EntryReader {
     }
 
     private static boolean isEntry(ByteBuffer window, int record, GroupId group, long index) {
-        return window.get(record + Layout.RECORD_KIND) == Layout.ENTRY
-                && window.getInt(record + Layout.RECORD_GROUP) == group.value()
-                && window.getLong(record + Layout.RECORD_HEADER_BYTES) == index;
+        return window.get(record + JournalFormat.RECORD_KIND) == JournalFormat.ENTRY
+                && window.getInt(record + JournalFormat.RECORD_GROUP) == group.value()
+                && window.getLong(record + JournalFormat.RECORD_HEADER_BYTES) == index;
     }
 
     private static Entry entry(ByteBuffer window, int record, int body) {
-        byte code = window.get(record + Layout.RECORD_ENTRY_KIND);
-        Optional<Entry.Kind> kind = Layout.entryKind(code);
+        byte code = window.get(record + JournalFormat.RECORD_ENTRY_KIND);
+        Optional<Entry.Kind> kind = JournalFormat.entryKind(code);
         InvariantViolation.require(kind.isPresent(), "an entry of unknown kind %d", code);
-        int from = record + Layout.RECORD_HEADER_BYTES;
-        byte[] payload = new byte[body - Layout.ENTRY_BODY_BYTES];
-        window.get(from + Layout.ENTRY_BODY_BYTES, payload);
+        int from = record + JournalFormat.RECORD_HEADER_BYTES;
+        byte[] payload = new byte[body - JournalFormat.ENTRY_BODY_BYTES];
+        window.get(from + JournalFormat.ENTRY_BODY_BYTES, payload);
         var id = new LogId(window.getLong(from + 8), window.getLong(from));
         return new Entry(id, kind.get(), Bytes.wrap(payload));
     }

@@ -2,13 +2,13 @@ package io.quorate.replica.journal;
 
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
-import io.quorate.core.engine.Skipped;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.engine.SkippedEntries;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,33 +16,35 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The write-ahead log (WAL) that all groups of a node share. Owned by one thread, except for {@link #spares}.
+ * The write-ahead log (WAL) that all groups of a node share. Owned by one thread, except for {@link
+ * #allocator}.
  *
  * <p>A failed write or fsync is final. The content of the disk is then unknown, so every later call
- * fails too, and the process must end. {@link DiskFull} is no such failure. Only the preparation of
- * a segment reports it, nothing is lost, and the caller may try the same write again.
+ * fails too, and the process must end. {@link DiskFullException} is no such failure. Only the
+ * preparation of a segment reports it, nothing is lost, and the caller may try the same write
+ * again.
  */
 public final class Journal implements AutoCloseable {
 
     private final Disk disk;
     private final JournalLimits limits;
     private final long identity;
-    private final Groups groups;
+    private final JournalIndex groups;
     private final Segments segments;
     private final List<String> holes;
     private final EntryReader reader;
     private final BatchEncoder encoder;
     private final BatchEncoder ownEncoder;
-    private final Spares ownSpares;
+    private final SegmentAllocator ownAllocator;
 
     private Segment current;
-    private Spare spare;
+    private SpareSegment spare;
     private long sequence;
     private int crc;
-    private boolean isForced = true;
+    private boolean isSynced = true;
     private boolean hasFailed;
 
-    private Journal(Disk disk, JournalLimits limits, Recovery.Found found) {
+    private Journal(Disk disk, JournalLimits limits, JournalRecovery.Found found) {
         this.disk = disk;
         this.limits = limits;
         this.identity = found.identity();
@@ -54,30 +56,32 @@ public final class Journal implements AutoCloseable {
         this.reader = new EntryReader(identity);
         this.encoder = new BatchEncoder(limits.batchBytesMax());
         this.ownEncoder = new BatchEncoder(limits.segmentBytes() / 2);
-        this.ownSpares = new Spares(disk, limits.segmentBytes(), Layout.leftoverName("next"));
+        this.ownAllocator =
+                new SegmentAllocator(disk, limits.segmentBytes(), JournalFormat.tempName("next"));
     }
 
     /** Opens the journal of a directory, or begins one. Nothing is expected of it. */
     public static Journal open(Disk disk, JournalLimits limits)
-            throws IOException, JournalDamaged, JournalNewer {
-        return open(disk, limits, new Expected.Anything());
+            throws IOException, JournalCorruptException, JournalVersionException {
+        return open(disk, limits, new ExpectedJournal.MayBeMissing());
     }
 
     /**
      * Opens the journal of a directory, or begins one if that is allowed, and checks everything in
      * it. Lost batches before intact ones are no reason to refuse it.
      *
-     * @throws JournalDamaged if a power cut cannot explain the corruption; nothing was changed
-     * @throws JournalNewer if a later release wrote it; nothing was changed
+     * @throws JournalCorruptException if a power cut cannot explain the corruption; nothing was
+     *     changed
+     * @throws JournalVersionException if a later release wrote it; nothing was changed
      * @throws IOException if the disk fails
      */
-    public static Journal open(Disk disk, JournalLimits limits, Expected expected)
-            throws IOException, JournalDamaged, JournalNewer {
-        Recovery.Found found = Recovery.run(disk, expected);
+    public static Journal open(Disk disk, JournalLimits limits, ExpectedJournal expected)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        JournalRecovery.Found found = JournalRecovery.run(disk, expected);
         boolean isNew = found.segments().isEmpty();
         if (isNew) {
-            var none = new Groups();
-            found = new Recovery.Found(disk.newIdentity(), List.of(), none, 0, 0, List.of());
+            var none = new JournalIndex();
+            found = new JournalRecovery.Found(disk.newIdentity(), List.of(), none, 0, 0, List.of());
         }
         var journal = new Journal(disk, limits, found);
         if (isNew) journal.roll();
@@ -99,20 +103,20 @@ public final class Journal implements AutoCloseable {
      * Says which groups the node holds, before the first is {@link #recovered}. A hole then counts
      * for all of them, even if it has taken all records of one. Ended groups are removed.
      *
-     * @throws JournalDamaged if the journal has a group that is newer than the roster
+     * @throws JournalCorruptException if the journal has a group that is newer than the roster
      */
-    public void enroll(Directory roster) throws JournalDamaged {
-        groups.enroll(roster);
+    public void registerGroups(Directory roster) throws JournalCorruptException {
+        groups.registerGroups(roster);
     }
 
     /**
      * Refuses a journal that lost something, for a node to which no other can send it again.
      *
-     * @throws JournalDamaged if the journal lost something
+     * @throws JournalCorruptException if the journal lost something
      */
-    public void refuseHole() throws JournalDamaged {
-        if (groups.isWhole()) return;
-        throw JournalDamaged.beyondRepair(holes);
+    public void requireNoHole() throws JournalCorruptException {
+        if (groups.isComplete()) return;
+        throw JournalCorruptException.beyondRepair(holes);
     }
 
     /**
@@ -122,81 +126,87 @@ public final class Journal implements AutoCloseable {
      * them.
      *
      * @param base the last entry that the group's state machine has durably applied
-     * @throws JournalDamaged if entries above the base may be missing
+     * @throws JournalCorruptException if entries above the base may be missing
      */
-    public Recovered recovered(GroupId group, LogId base) throws IOException, JournalDamaged {
-        GroupLog log = groups.of(group);
+    public RecoveredState recovered(GroupId group, LogId base)
+            throws IOException, JournalCorruptException {
+        GroupIndex log = groups.of(group);
         boolean isBlank = groups.isBlank();
-        if (isBlank && base.index() > 0) throw JournalDamaged.lost(group, base);
+        if (isBlank && base.index() > 0) throw JournalCorruptException.lost(group, base);
         if (log.released() > base.index()) {
-            throw JournalDamaged.beginsBehind(group, log.released(), base);
+            throw JournalCorruptException.gapAfterState(group, log.released(), base);
         }
-        if (groups.brokenBehind().isPresent()) roll();
+        if (groups.holeAfterSequence().isPresent()) roll();
         boolean follows = log.released() == base.index() || reader.holds(group, log, base);
-        long share = Tail.BYTES_MAX / groups.all().size();
-        Tail tail = Tail.read(reader, group, log, base.index() + 1, share);
-        var firstWord = new Append(GroupId.FIRST, List.of(new Durable.Promised(Promise.NONE)));
-        if (isBlank && groups.fits(group)) write(List.of(firstWord));
-        return new Recovered(log.promise(), base, tail.entries(), follows)
+        long share = RecoveredTail.BYTES_MAX / groups.all().size();
+        RecoveredTail tail = RecoveredTail.read(reader, group, log, base.index() + 1, share);
+        var firstRecord =
+                new GroupAppend(GroupId.FIRST, List.of(new JournalRecord.Promised(HardState.NONE)));
+        if (isBlank && groups.markVerified(group)) write(List.of(firstRecord));
+        return new RecoveredState(log.promise(), base, tail.entries(), follows)
                 .with(log.acceptances())
-                .behind(follows || log.learned().isPresent() ? tail.skipped() : Skipped.NOTHING)
+                .withSkipped(
+                        follows || log.learned().isPresent()
+                                ? tail.skipped()
+                                : SkippedEntries.NOTHING)
                 .withHole(log.hole());
     }
 
     /** Writes the records of these groups, and makes them durable. */
-    public void write(List<Append> appends) throws IOException {
-        for (Append append : appends) requireMayCut(append.group(), append.records());
+    public void write(List<GroupAppend> appends) throws IOException {
+        for (GroupAppend append : appends) requireMayTruncate(append.group(), append.records());
         stage(appends);
-        force();
+        sync();
     }
 
     /**
-     * Writes records, as one batch if they fit. {@link #force} makes them durable. If they do not
+     * Writes records, as one batch if they fit. {@link #sync} makes them durable. If they do not
      * fit, they are split between records, and each part is durable before the next is written.
      *
-     * @throws DiskFull if there is no space for another segment; the same may be staged again later
+     * @throws DiskFullException if there is no space for another segment; the same may be staged
+     *     again later
      */
-    public void stage(List<Append> appends) throws IOException {
-        refuseAfterFailure();
+    public void stage(List<GroupAppend> appends) throws IOException {
+        requireNotFailed();
         encoder.begin();
-        for (Append append : appends) {
-            for (Durable record : append.records()) stage(append.group(), record);
+        for (GroupAppend append : appends) {
+            for (JournalRecord record : append.records()) stage(append.group(), record);
         }
         if (!encoder.isEmpty()) writeBatch(encoder);
     }
 
-    private void stage(GroupId group, Durable record) throws IOException {
+    private void stage(GroupId group, JournalRecord record) throws IOException {
         switch (record) {
-            case Durable.Written(List<Entry> entries) -> {
+            case JournalRecord.Written(List<Entry> entries) -> {
                 for (Entry entry : entries) {
-                    makeRoomFor(Layout.entryBytes(entry));
+                    ensureBatchCapacity(JournalFormat.entryBytes(entry));
                     encoder.entry(group, entry);
                 }
                 return;
             }
-            case Durable.Truncated _,
-                    Durable.Rebased _,
-                    Durable.Promised _,
-                    Durable.Mended _,
-                    Durable.Reaccepted _,
-                    Durable.Learned _,
-                    Durable.Committed _,
-                    Durable.Superseded _ -> {}
+            case JournalRecord.Truncated _,
+                    JournalRecord.Rebased _,
+                    JournalRecord.Promised _,
+                    JournalRecord.Repaired _,
+                    JournalRecord.Reaccepted _,
+                    JournalRecord.Learned _,
+                    JournalRecord.Committed _,
+                    JournalRecord.Superseded _ -> {}
         }
-        makeRoomFor((int) Layout.recordsBytes(record));
+        ensureBatchCapacity((int) JournalFormat.recordsBytes(record));
         encoder.record(group, record);
     }
 
     /**
-     * Checks that an engine never truncates entries that its state machine has applied. Call it in the
-     * order in which records and releases arrive, because records that wait for space are staged
-     * after later releases.
+     * Checks that an engine never truncates entries that its state machine has applied. Call it in
+     * the order in which records and releases arrive, because records that wait for space are
+     * staged after later releases.
      */
-    public void requireMayCut(GroupId group, List<Durable> records) {
-        groups.of(group).requireMayCut(group, records);
+    public void requireMayTruncate(GroupId group, List<JournalRecord> records) {
+        groups.of(group).requireMayTruncate(group, records);
     }
 
-    private void makeRoomFor(int recordBytes) throws IOException {
+    private void ensureBatchCapacity(int recordBytes) throws IOException {
         if (encoder.fits(recordBytes)) return;
         writeBatch(encoder);
         encoder.begin();
@@ -208,18 +218,18 @@ public final class Journal implements AutoCloseable {
     }
 
     private void writeBatch(BatchEncoder batch) throws IOException {
-        force();
+        sync();
         if (!fits(batch.bytes() + limits.reserveBytes())) roll();
         try {
             append(current, batch);
         } catch (IOException e) {
             throw failed(e);
         }
-        isForced = false;
+        isSynced = false;
     }
 
     private boolean fits(long bytes) {
-        return bytes + Layout.CLOSED_BYTES <= current.bytes - current.end;
+        return bytes + JournalFormat.CLOSED_BYTES <= current.bytes - current.end;
     }
 
     /** Appends a batch to a segment, and adds it to the index. */
@@ -228,29 +238,29 @@ public final class Journal implements AutoCloseable {
         BatchEncoder.Sealed sealed = batch.seal(sequence + 1, identity, crc, groups.highestRound());
         segment.file.write(segment.end, sealed.bytes());
         int at = segment.end;
-        int from = at + Layout.BATCH_HEADER_BYTES;
+        int from = at + JournalFormat.BATCH_HEADER_BYTES;
         ByteBuffer buffer = sealed.bytes();
         segment.end += buffer.limit();
         sequence++;
         crc = sealed.crc();
         groups.promisedUpTo(sealed.round());
         try {
-            groups.replay(segment, at, buffer, Layout.BATCH_HEADER_BYTES, from, recordsTo);
-        } catch (JournalDamaged e) {
+            groups.replay(segment, at, buffer, JournalFormat.BATCH_HEADER_BYTES, from, recordsTo);
+        } catch (JournalCorruptException e) {
             throw new InvariantViolation("a batch that was just made makes no sense", e);
         }
     }
 
     /** Makes the staged records durable. */
-    public void force() throws IOException {
-        refuseAfterFailure();
-        if (isForced) return;
+    public void sync() throws IOException {
+        requireNotFailed();
+        if (isSynced) return;
         try {
-            current.file.force();
+            current.file.sync();
         } catch (IOException e) {
             throw failed(e);
         }
-        isForced = true;
+        isSynced = true;
     }
 
     /**
@@ -258,27 +268,27 @@ public final class Journal implements AutoCloseable {
      * its header and its first batch are durable. Only then is the old one marked as full.
      */
     private void roll() throws IOException {
-        Spare next = spare != null ? spare : ownSpares.prepare();
+        SpareSegment next = spare != null ? spare : ownAllocator.prepare();
         spare = null;
         try {
             long number = current == null ? 1 : current.number + 1;
-            String name = Layout.segmentName(number);
+            String name = JournalFormat.segmentName(number);
             var segment = new Segment(number, name, next.file, next.bytes);
             next.file.write(0, new SegmentHeader(identity, number, next.bytes).encode());
-            append(segment, groups.lastWords(ownEncoder, segments.oldest()));
-            next.file.force();
+            append(segment, groups.encodeCheckpoint(ownEncoder, segments.oldest()));
+            next.file.sync();
             disk.rename(next.name, name);
-            disk.forceDirectory();
+            disk.syncDirectory();
             if (current != null) {
-                current.file.write(current.end, ClosedMark.encode(identity, number));
-                current.file.force();
+                current.file.write(current.end, SegmentEndMarker.encode(identity, number));
+                current.file.sync();
             }
             segments.add(segment);
             current = segment;
         } catch (IOException e) {
             throw failed(e);
         }
-        deleteWhatIsNotNeeded();
+        deleteUnusedSegments();
     }
 
     /**
@@ -288,28 +298,31 @@ public final class Journal implements AutoCloseable {
      *     before has no effect
      */
     public void release(GroupId group, long index) throws IOException {
-        refuseAfterFailure();
+        requireNotFailed();
         groups.of(group).release(index);
-        deleteWhatIsNotNeeded();
+        deleteUnusedSegments();
     }
 
-    /** Drops all that an ended group has written. After a restart, {@link #enroll} does that. */
-    public void forget(GroupId group) throws IOException {
-        refuseAfterFailure();
-        groups.forget(group);
-        deleteWhatIsNotNeeded();
+    /**
+     * Drops all that an ended group has written. After a restart, {@link #registerGroups} does
+     * that.
+     */
+    public void removeGroup(GroupId group) throws IOException {
+        requireNotFailed();
+        groups.removeGroup(group);
+        deleteUnusedSegments();
     }
 
     /** After a loss, all segments are needed, because no copy may exist elsewhere. */
-    void deleteWhatIsNotNeeded() throws IOException {
+    void deleteUnusedSegments() throws IOException {
         long oldest = segments.oldestInUse();
-        if (segments.oldest() == oldest || !groups.isWhole()) return;
-        force();
-        BatchEncoder words = groups.lastWords(ownEncoder, oldest);
-        if (!fits(words.bytes())) return;
+        if (segments.oldest() == oldest || !groups.isComplete()) return;
+        sync();
+        BatchEncoder checkpoint = groups.encodeCheckpoint(ownEncoder, oldest);
+        if (!fits(checkpoint.bytes())) return;
         try {
-            append(current, words);
-            current.file.force();
+            append(current, checkpoint);
+            current.file.sync();
             segments.deleteBefore(oldest, disk);
         } catch (IOException e) {
             throw failed(e);
@@ -321,7 +334,7 @@ public final class Journal implements AutoCloseable {
         return current.number;
     }
 
-    SortedMap<GroupId, Backlog> backlogs() {
+    SortedMap<GroupId, SegmentBacklog> backlogs() {
         return segments.backlogs(groups);
     }
 
@@ -331,11 +344,11 @@ public final class Journal implements AutoCloseable {
      * @param to the last index to read
      * @param bytesMax by {@link Entry#bytes}; a single entry may be larger
      * @return none if the first entry is not held
-     * @throws JournalDamaged if entries that were correct before are corrupt now
+     * @throws JournalCorruptException if entries that were correct before are corrupt now
      */
     public List<Entry> read(GroupId group, long from, long to, int bytesMax)
-            throws IOException, JournalDamaged {
-        refuseAfterFailure();
+            throws IOException, JournalCorruptException {
+        requireNotFailed();
         return reader.readWithoutGap(group, groups.peek(group), from, to, bytesMax);
     }
 
@@ -360,12 +373,12 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Prepares segments for {@link #offer}. Any thread may use it. */
-    public Spares spares() {
-        return new Spares(disk, limits.segmentBytes(), Layout.leftoverName("ahead"));
+    public SegmentAllocator allocator() {
+        return new SegmentAllocator(disk, limits.segmentBytes(), JournalFormat.tempName("ahead"));
     }
 
     /** Gives the journal a prepared segment. */
-    public void offer(Spare prepared) {
+    public void offer(SpareSegment prepared) {
         InvariantViolation.require(spare == null, "the journal has a spare segment already");
         spare = prepared;
     }
@@ -376,9 +389,9 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Whether records of this size can be written without preparing a segment first. */
-    public boolean hasRoomFor(long recordsBytes) {
+    public boolean hasSpaceFor(long recordsBytes) {
         return spare != null
-                || fits(recordsBytes + Layout.BATCH_OVERHEAD_BYTES + limits.reserveBytes());
+                || fits(recordsBytes + JournalFormat.BATCH_OVERHEAD_BYTES + limits.reserveBytes());
     }
 
     private IOException failed(IOException e) {
@@ -386,7 +399,7 @@ public final class Journal implements AutoCloseable {
         return e;
     }
 
-    private void refuseAfterFailure() throws IOException {
+    private void requireNotFailed() throws IOException {
         if (hasFailed) throw new IOException("the journal failed before and is not to be used");
     }
 

@@ -9,7 +9,7 @@ final class Segment {
     final int bytes;
 
     /** Where the next batch goes. */
-    int end = Layout.SEGMENT_HEADER_BYTES;
+    int end = JournalFormat.SEGMENT_HEADER_BYTES;
 
     /**
      * How many extents of the groups' indexes are in it. If there are none, the segment is not

@@ -16,44 +16,46 @@ record SegmentHeader(long identity, long number, int bytes) {
 
     ByteBuffer encode() {
         ByteBuffer buffer = buffer();
-        buffer.putLong(0, Layout.SEGMENT_MAGIC);
-        buffer.putInt(Layout.SEGMENT_VERSION, Layout.VERSION);
-        buffer.putLong(Layout.SEGMENT_IDENTITY, identity);
-        buffer.putLong(Layout.SEGMENT_NUMBER, number);
-        buffer.putInt(Layout.SEGMENT_BYTES, bytes);
-        buffer.putInt(Layout.SEGMENT_CRC, crc(buffer));
+        buffer.putLong(0, JournalFormat.SEGMENT_MAGIC);
+        buffer.putInt(JournalFormat.SEGMENT_VERSION, JournalFormat.VERSION);
+        buffer.putLong(JournalFormat.SEGMENT_IDENTITY, identity);
+        buffer.putLong(JournalFormat.SEGMENT_NUMBER, number);
+        buffer.putInt(JournalFormat.SEGMENT_BYTES, bytes);
+        buffer.putInt(JournalFormat.SEGMENT_CRC, crc(buffer));
         return buffer;
     }
 
     /** Reads the header of a file, and checks that it belongs to this segment. */
     static SegmentHeader read(DiskFile file, String name, long number)
-            throws IOException, JournalDamaged, JournalNewer {
+            throws IOException, JournalCorruptException, JournalVersionException {
         ByteBuffer buffer = buffer();
         int read = file.read(0, buffer);
         buffer.clear();
-        if (read < Layout.SEGMENT_HEADER_BYTES) {
-            throw JournalDamaged.at(name, 0, "the file has only " + read + " bytes");
+        if (read < JournalFormat.SEGMENT_HEADER_BYTES) {
+            throw JournalCorruptException.at(name, 0, "the file has only " + read + " bytes");
         }
-        if (buffer.getLong(0) != Layout.SEGMENT_MAGIC) {
-            throw JournalDamaged.at(
+        if (buffer.getLong(0) != JournalFormat.SEGMENT_MAGIC) {
+            throw JournalCorruptException.at(
                     name, 0, "this is not a journal segment: its first bytes are wrong");
         }
-        if (buffer.getInt(Layout.SEGMENT_CRC) != crc(buffer)) {
-            throw JournalDamaged.at(name, 0, "the segment's header does not match its checksum");
+        if (buffer.getInt(JournalFormat.SEGMENT_CRC) != crc(buffer)) {
+            throw JournalCorruptException.at(
+                    name, 0, "the segment's header does not match its checksum");
         }
-        int version = buffer.getInt(Layout.SEGMENT_VERSION);
-        if (version > Layout.VERSION) throw new JournalNewer(name, version, Layout.VERSION);
+        int version = buffer.getInt(JournalFormat.SEGMENT_VERSION);
+        if (version > JournalFormat.VERSION)
+            throw new JournalVersionException(name, version, JournalFormat.VERSION);
         var header =
                 new SegmentHeader(
-                        buffer.getLong(Layout.SEGMENT_IDENTITY),
-                        buffer.getLong(Layout.SEGMENT_NUMBER),
-                        buffer.getInt(Layout.SEGMENT_BYTES));
-        if (version < 1) throw JournalDamaged.at(name, 8, "format version " + version);
+                        buffer.getLong(JournalFormat.SEGMENT_IDENTITY),
+                        buffer.getLong(JournalFormat.SEGMENT_NUMBER),
+                        buffer.getInt(JournalFormat.SEGMENT_BYTES));
+        if (version < 1) throw JournalCorruptException.at(name, 8, "format version " + version);
         if (header.number != number) {
-            throw JournalDamaged.at(name, 0, "the file holds segment " + header.number);
+            throw JournalCorruptException.at(name, 0, "the file holds segment " + header.number);
         }
         if (header.bytes != file.size()) {
-            throw JournalDamaged.at(
+            throw JournalCorruptException.at(
                     name,
                     file.size(),
                     "the file has " + file.size() + " bytes, and should have " + header.bytes);
@@ -62,13 +64,14 @@ record SegmentHeader(long identity, long number, int bytes) {
     }
 
     private static ByteBuffer buffer() {
-        return ByteBuffer.allocate(Layout.SEGMENT_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return ByteBuffer.allocate(JournalFormat.SEGMENT_HEADER_BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static int crc(ByteBuffer buffer) {
         var crc = new CRC32C();
-        crc.update(buffer.duplicate().limit(Layout.SEGMENT_CRC));
-        crc.update(buffer.duplicate().position(Layout.SEGMENT_CRC + 4));
+        crc.update(buffer.duplicate().limit(JournalFormat.SEGMENT_CRC));
+        crc.update(buffer.duplicate().position(JournalFormat.SEGMENT_CRC + 4));
         return (int) crc.getValue();
     }
 }

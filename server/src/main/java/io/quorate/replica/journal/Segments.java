@@ -45,28 +45,29 @@ final class Segments {
             Segment gone = open.removeFirst();
             gone.file.close();
             disk.delete(gone.name);
-            disk.forceDirectory();
+            disk.syncDirectory();
         }
     }
 
     /** The backlog of each group that has one. */
-    SortedMap<GroupId, Backlog> backlogs(Groups groups) {
-        var backlogs = new TreeMap<GroupId, Backlog>();
+    SortedMap<GroupId, SegmentBacklog> backlogs(JournalIndex groups) {
+        var backlogs = new TreeMap<GroupId, SegmentBacklog>();
         groups.all().forEach((group, log) -> backlogs.put(group, backlog(log)));
         backlogs.values().removeIf(backlog -> backlog.marks().isEmpty());
         return backlogs;
     }
 
-    private Backlog backlog(GroupLog log) {
+    private SegmentBacklog backlog(GroupIndex log) {
         Map<Long, Long> lastIndexes = log.lastIndexesBySegment();
-        List<Backlog.Mark> marks = new ArrayList<>();
+        List<SegmentBacklog.Mark> marks = new ArrayList<>();
         long laterBytes = 0;
         for (Segment segment : open.reversed()) {
             Long index = lastIndexes.get(segment.number);
-            if (index != null && laterBytes > 0) marks.add(new Backlog.Mark(index, laterBytes));
+            if (index != null && laterBytes > 0)
+                marks.add(new SegmentBacklog.Mark(index, laterBytes));
             laterBytes += segment == open.getLast() ? segment.end : segment.bytes;
         }
-        return new Backlog(marks);
+        return new SegmentBacklog(marks);
     }
 
     /** Their size on the disk. */

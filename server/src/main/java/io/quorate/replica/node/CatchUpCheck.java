@@ -1,15 +1,15 @@
 package io.quorate.replica.node;
 
-import io.quorate.core.dynamo.Condition;
-import io.quorate.core.dynamo.RingStatus;
-import io.quorate.core.engine.Bearings;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Failure;
-import io.quorate.replica.ReadAnswer;
 import io.quorate.replica.Replica;
-import io.quorate.replica.ReplicaHealth;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.node.StartupGate.Progress;
 
 import java.util.List;
@@ -19,34 +19,34 @@ import java.util.function.Consumer;
  * Finds out whether a replica has caught up since its start. In a consensus group it has once it
  * has served a linearizable read, because it has then applied all that was committed before.
  */
-public final class CatchUpCheck implements ReadAnswer {
+public final class CatchUpCheck implements ReadCallback {
 
     private final Replica replica;
-    private final Bearings bearings;
-    private final Consumer<Arrival> mailbox;
+    private final EngineView engineView;
+    private final Consumer<ReplicaInput> mailbox;
     private boolean isReading;
     private boolean hasServed;
 
-    public CatchUpCheck(Replica replica, Bearings bearings, Consumer<Arrival> mailbox) {
+    public CatchUpCheck(Replica replica, EngineView engineView, Consumer<ReplicaInput> mailbox) {
         this.replica = replica;
-        this.bearings = bearings;
+        this.engineView = engineView;
         this.mailbox = mailbox;
     }
 
     /** The progress in the group. Begins a read if one could succeed, so call again later. */
     public Progress progress() {
         if (hasServed) return Progress.CAUGHT_UP;
-        if (bearings.leader().isEmpty() || replica.isDivided()) return Progress.UNAVAILABLE;
+        if (engineView.leader().isEmpty() || replica.isDiverged()) return Progress.UNAVAILABLE;
         if (!isReading) {
             isReading = true;
-            mailbox.accept(new Arrival.Read(Arrival.Level.LINEARIZABLE, this));
+            mailbox.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, this));
         }
-        boolean hasNoBetterPeer = bearings.leads() && replica.health() == ReplicaHealth.CORRUPT;
+        boolean hasNoBetterPeer = engineView.leads() && replica.health() == ReplicaHealth.CORRUPT;
         return hasNoBetterPeer ? Progress.UNAVAILABLE : Progress.BEHIND;
     }
 
     @Override
-    public void serve(KeyValueMachine state, Standing standing) {
+    public void serve(KeyValueMachine state, ReplicaPosition position) {
         hasServed = true;
     }
 
@@ -58,16 +58,16 @@ public final class CatchUpCheck implements ReadAnswer {
     /**
      * The progress in a ring: a replica must count toward R and W, and have its peers' writes.
      *
-     * @param hasRoom false on a full disk, which fetches no rows however long the node waits
+     * @param hasSpace false on a full disk, which fetches no rows however long the node waits
      */
-    public static Progress of(RingStatus ring, boolean hasRoom) {
+    public static Progress of(RingStatus ring, boolean hasSpace) {
         Progress progress = of(ring);
-        return progress == Progress.BEHIND && !hasRoom ? Progress.UNAVAILABLE : progress;
+        return progress == Progress.BEHIND && !hasSpace ? Progress.UNAVAILABLE : progress;
     }
 
     private static Progress of(RingStatus ring) {
         List<RingStatus.Peer> peers = ring.peers();
-        long heard = peers.stream().filter(peer -> peer.condition().isPresent()).count();
+        long reporting = peers.stream().filter(peer -> peer.condition().isPresent()).count();
         return switch (ring.condition()) {
             case OUTSIDE, LEAVING -> Progress.CAUGHT_UP;
             case SERVING -> {
@@ -76,18 +76,20 @@ public final class CatchUpCheck implements ReadAnswer {
                 if (peers.stream().anyMatch(RingStatus.Peer::isAhead)) {
                     yield isStuck ? Progress.UNAVAILABLE : Progress.BEHIND;
                 }
-                yield heard > 0 || peers.isEmpty() ? Progress.CAUGHT_UP : Progress.UNAVAILABLE;
+                yield reporting > 0 || peers.isEmpty() ? Progress.CAUGHT_UP : Progress.UNAVAILABLE;
             }
             case JOINING, DAMAGED -> {
                 // It has no peers while it replays its journal.
                 boolean hasSource =
                         peers.isEmpty() || peers.stream().anyMatch(CatchUpCheck::serves);
-                yield hasSource && heard == peers.size() ? Progress.BEHIND : Progress.UNAVAILABLE;
+                yield hasSource && reporting == peers.size()
+                        ? Progress.BEHIND
+                        : Progress.UNAVAILABLE;
             }
         };
     }
 
     private static boolean serves(RingStatus.Peer peer) {
-        return peer.condition().filter(Condition.SERVING::equals).isPresent();
+        return peer.condition().filter(ReplicaCondition.SERVING::equals).isPresent();
     }
 }

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 
 /**
  * Detects a disk stall: records wait for the journal, which has free space and yet makes nothing
- * durable. It does not matter which call hangs, a write, an fsync or the preallocation of a segment. A
- * disk that nobody writes to is never found to hang.
+ * durable. It does not matter which call hangs, a write, an fsync or the preallocation of a
+ * segment. A disk that nobody writes to is never found to hang.
  *
  * <p>It counts checks and not time, so a process that was paused does not blame its disk.
  */
@@ -32,7 +32,10 @@ final class DiskWatchdog {
         waiting.put(group, ticket);
     }
 
-    /** The journal has made a group's records durable. A disk that is as slow with each fsync stays stalled. */
+    /**
+     * The journal has made a group's records durable. A disk that is as slow with each fsync stays
+     * stalled.
+     */
     void persisted(GroupId group, long ticket) {
         waiting.remove(group, ticket);
         if (missedChecks < MISSED_CHECKS_MAX) isStalled = false;

@@ -1,19 +1,19 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaStatus;
 
 import java.util.function.Supplier;
 
 /** The mailbox of one replica, for adapters that know only one group. */
 public record GroupMailbox(Mailboxes node, GroupId group, Supplier<ReplicaStatus> statuses)
-        implements Arrivals {
+        implements ReplicaMailbox {
 
     @Override
-    public void post(Arrival arrival) {
-        node.post(group, arrival);
+    public void post(ReplicaInput input) {
+        node.post(group, input);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.Arrival;
+import io.quorate.replica.api.ReplicaInput;
 
 /** How adapters reach the replicas of a node. */
 public interface Mailboxes {
@@ -10,8 +10,8 @@ public interface Mailboxes {
      * Queues an input for one group. If the node does not hold it, a request is refused, and
      * anything else is dropped.
      */
-    void post(GroupId group, Arrival arrival);
+    void post(GroupId group, ReplicaInput input);
 
     /** Queues an input for every group. */
-    void postAll(Arrival arrival);
+    void postAll(ReplicaInput input);
 }

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The readiness gate: opens once after a start, when the node has caught up in every group and ring that can serve.
- * Until then the next member of a rolling restart must not stop. It never closes again, so that one
- * troubled group does not take all members out of a load balancer.
+ * The readiness gate: opens once after a start, when the node has caught up in every group and ring
+ * that can serve. Until then the next member of a rolling restart must not stop. It never closes
+ * again, so that one troubled group does not take all members out of a load balancer.
  */
 public final class StartupGate {
 

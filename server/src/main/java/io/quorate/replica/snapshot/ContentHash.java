@@ -34,14 +34,14 @@ public final class ContentHash {
     }
 
     /** The hash of all added bytes. The next bytes begin another hash. */
-    public Bytes take() {
+    public Bytes finish() {
         return Bytes.wrap(digest.digest());
     }
 
     public static Bytes of(Bytes content) {
         var hash = new ContentHash();
         hash.add(content);
-        return hash.take();
+        return hash.finish();
     }
 
     /** The whole hash in hexadecimal digits. */

@@ -30,7 +30,7 @@ public sealed interface SnapshotEvent {
             implements SnapshotEvent {}
 
     /** A file arrived corrupt. This node requests it again. */
-    record DamagedFile(NodeId from, String file) implements SnapshotEvent {}
+    record CorruptFile(NodeId from, String file) implements SnapshotEvent {}
 
     /** This node installed the snapshot as its state. */
     record Installed(NodeId from, long index, long bytes, long nanos) implements SnapshotEvent {}

@@ -12,10 +12,11 @@ import java.util.concurrent.TimeUnit;
  * @param offerNanos a receiver that is silent for this long gets the offer again
  * @param requestNanos a chunk that does not arrive for this long is requested again
  * @param stallNanos a receiver whose sender is silent for this long accepts another offer
- * @param silenceNanos a side that receives nothing for this long gives up; received data stays on the
- *     disk
- * @param keepNanos how long an unused snapshot is kept for the next receiver
- * @param damagesMax how many files of a snapshot may arrive corrupt before the receiver gives up
+ * @param silenceNanos a side that receives nothing for this long gives up; received data stays on
+ *     the disk
+ * @param retentionNanos how long an unused snapshot is kept for the next receiver
+ * @param corruptFilesMax how many files of a snapshot may arrive corrupt before the receiver gives
+ *     up
  */
 public record SnapshotLimits(
         int chunkBytes,
@@ -25,8 +26,8 @@ public record SnapshotLimits(
         long requestNanos,
         long stallNanos,
         long silenceNanos,
-        long keepNanos,
-        int damagesMax) {
+        long retentionNanos,
+        int corruptFilesMax) {
 
     /** Chunks of 256 KiB, four at a time, 64 MiB a second. */
     public static SnapshotLimits defaults() {
@@ -43,8 +44,8 @@ public record SnapshotLimits(
     }
 
     /** An unused rate for sending. */
-    public ByteRate newRate() {
-        return new ByteRate(bytesPerSecond, chunkBytes);
+    public ByteRateLimiter newRate() {
+        return new ByteRateLimiter(bytesPerSecond, chunkBytes);
     }
 
     /** The same limits with another rate. */
@@ -57,7 +58,7 @@ public record SnapshotLimits(
                 requestNanos,
                 stallNanos,
                 silenceNanos,
-                keepNanos,
-                damagesMax);
+                retentionNanos,
+                corruptFilesMax);
     }
 }

@@ -23,9 +23,9 @@ public sealed interface SnapshotMessage extends PeerMessage {
     /**
      * The sender's state is corrupt, and it requests the receiver's.
      *
-     * @param behindIndex the snapshot must end after this entry
+     * @param afterIndex the snapshot must end after this entry
      */
-    record Needed(long behindIndex) implements SnapshotMessage {}
+    record Needed(long afterIndex) implements SnapshotMessage {}
 
     /** Offers a snapshot. Repeated until there is a response. */
     record Offer(Manifest manifest) implements SnapshotMessage {
@@ -36,14 +36,15 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /** The receiver has got the offer and is busy, with this snapshot or another. */
-    record Underway(Bytes snapshot) implements SnapshotMessage {}
+    record Busy(Bytes snapshot) implements SnapshotMessage {}
 
     /**
      * Requests a chunk.
      *
      * @param file the position of the file in the manifest
      */
-    record Want(Bytes snapshot, int file, long offset, int length) implements SnapshotMessage {}
+    record ChunkRequest(Bytes snapshot, int file, long offset, int length)
+            implements SnapshotMessage {}
 
     /**
      * A requested chunk.
@@ -57,7 +58,7 @@ public sealed interface SnapshotMessage extends PeerMessage {
             return new Chunk(snapshot, file, offset, crc(content), content);
         }
 
-        boolean isSound() {
+        boolean hasValidChecksum() {
             return crc(content) == crc;
         }
 

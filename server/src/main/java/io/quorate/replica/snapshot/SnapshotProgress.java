@@ -5,8 +5,8 @@ import io.quorate.core.NodeId;
 /**
  * The progress of a snapshot on its way.
  *
- * @param with the member at the other end
+ * @param peer the member at the other end
  * @param bytes the size of all files; 0 while it is being taken
  * @param bytesDone the bytes that were sent; or those that are here, including earlier ones
  */
-public record SnapshotProgress(NodeId with, long bytes, long bytesDone) {}
+public record SnapshotProgress(NodeId peer, long bytes, long bytesDone) {}

@@ -1,12 +1,12 @@
 package io.quorate.replica.watch;
 
-import io.quorate.core.Share;
-import io.quorate.core.state.ChangeId;
-import io.quorate.core.state.KeyEvent;
+import io.quorate.core.BudgetShare;
+import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.row.ChangeId;
 
 /**
- * A ring buffer of the most recent changes without a gap, as many as fit into a number of bytes. All watches read
- * the same ones, so each change is in memory once. Owned by the loop.
+ * A ring buffer of the most recent changes without a gap, as many as fit into a number of bytes.
+ * All watches read the same ones, so each change is in memory once. Owned by the loop.
  */
 final class RecentChanges {
 
@@ -16,21 +16,21 @@ final class RecentChanges {
     private static final int OBJECT_BYTES = 224;
 
     private final int bytesMax;
-    private final Share share;
-    private KeyEvent[] ring = new KeyEvent[CAPACITY_MIN];
+    private final BudgetShare share;
+    private KeyEvent[] buffer = new KeyEvent[CAPACITY_MIN];
     private int first;
     private int size;
     private long bytes;
     private ChangeId coveredFrom = ChangeId.first(1);
 
-    RecentChanges(int bytesMax, Share share) {
+    RecentChanges(int bytesMax, BudgetShare share) {
         this.share = share;
         this.bytesMax = bytesMax;
     }
 
     /** Removes all changes. The next one follows a revision. */
     void reset(long revision) {
-        ring = new KeyEvent[CAPACITY_MIN];
+        buffer = new KeyEvent[CAPACITY_MIN];
         first = 0;
         size = 0;
         bytes = 0;
@@ -40,26 +40,26 @@ final class RecentChanges {
 
     /** Adds the next change, and drops the oldest ones if the buffer is full. */
     void add(KeyEvent event) {
-        if (size == ring.length) resize(2 * ring.length);
-        ring[(first + size) & ring.length - 1] = event;
+        if (size == buffer.length) resize(2 * buffer.length);
+        buffer[(first + size) & buffer.length - 1] = event;
         size++;
         bytes += event.bytes();
         while (bytes > bytesMax) drop();
     }
 
     /** Drops the oldest changes while all groups together keep too many. */
-    void makeRoomForOthers() {
+    void shrinkToShare() {
         share.hold(bytes());
-        long kept = share.mayKeep();
-        while (bytes() > kept) drop();
-        if (ring.length > CAPACITY_MIN && size < ring.length / 4) resize(ring.length / 2);
+        long allowed = share.retainLimit();
+        while (bytes() > allowed) drop();
+        if (buffer.length > CAPACITY_MIN && size < buffer.length / 4) resize(buffer.length / 2);
         share.hold(bytes());
     }
 
     private void drop() {
-        KeyEvent oldest = ring[first];
-        ring[first] = null;
-        first = first + 1 & ring.length - 1;
+        KeyEvent oldest = buffer[first];
+        buffer[first] = null;
+        first = first + 1 & buffer.length - 1;
         size--;
         bytes -= oldest.bytes();
         ChangeId dropped = oldest.change();
@@ -69,7 +69,7 @@ final class RecentChanges {
     private void resize(int capacity) {
         KeyEvent[] next = new KeyEvent[capacity];
         for (int i = 0; i < size; i++) next[i] = at(i);
-        ring = next;
+        buffer = next;
         first = 0;
     }
 
@@ -90,7 +90,7 @@ final class RecentChanges {
 
     /** The change at a position; the oldest is at 0. */
     KeyEvent at(int position) {
-        return ring[first + position & ring.length - 1];
+        return buffer[first + position & buffer.length - 1];
     }
 
     /** The position of the first change that is not before this one; the size if there is none. */

@@ -21,7 +21,7 @@ public sealed interface WatchEnd {
     record TooMany() implements WatchEnd {}
 
     /** This node's state is corrupt. Use another node. */
-    record Unsound() implements WatchEnd {}
+    record Corrupt() implements WatchEnd {}
 
     /** This node is stopping. */
     record Stopping() implements WatchEnd {}

@@ -1,14 +1,14 @@
 package io.quorate.replica.watch;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.Share;
-import io.quorate.core.state.ChangeId;
-import io.quorate.core.state.FeedPage;
-import io.quorate.core.state.Interest;
-import io.quorate.core.state.KeyEvent;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.watch.Watcher.Waits;
+import io.quorate.core.state.mvcc.FeedPage;
+import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.replica.watch.Watcher.WaitState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,30 +24,31 @@ import java.util.Optional;
  * loop. A watch whose sink is not ready waits; it takes no memory but for its position in the
  * sequence of changes.
  *
- * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the callback of a read. They report everything else by {@link WatchSignal}.
+ * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the callback of
+ * a read. They report everything else by {@link WatchSignal}.
  */
 public final class WatchHub {
 
     private final KeyValueMachine state;
     private final WatchPorts ports;
     private final WatchLimits limits;
-    private final Share open;
+    private final BudgetShare open;
     private final RecentChanges recent;
-    private final Interests interests = new Interests();
-    private final ProgressMarks marks = new ProgressMarks();
+    private final WatcherIndex index = new WatcherIndex();
+    private final ProgressNotifier marks = new ProgressNotifier();
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final ArrayDeque<Watcher> due = new ArrayDeque<>();
     private final ArrayDeque<Watcher> behind = new ArrayDeque<>();
 
     private long lastId;
-    private int places;
+    private int weight;
     private long revision;
     private int reading;
     private long nowNanos;
     private long term;
     private Optional<Long> leaderlessSinceNanos = Optional.empty();
     private boolean isStopping;
-    private boolean isCondemned;
+    private boolean isQuarantined;
 
     /** Creates a hub for the changes of a state machine on the same loop. */
     public WatchHub(KeyValueMachine state, WatchPorts ports, WatchLimits limits) {
@@ -72,24 +73,25 @@ public final class WatchHub {
      * @param progressNanos the longest time between two messages while the sink is ready
      * @return the watch's number in signals; empty if the watch has already ended
      */
-    public Optional<Long> open(Interest interest, long from, long progressNanos, WatchSink sink) {
+    public Optional<Long> open(
+            WatchSelector filter, long from, long progressNanos, WatchSink sink) {
         long first = from == 0 ? state.revision() + 1 : from;
         InvariantViolation.require(
                 first <= state.revision() + 1,
                 "a watch from %d, and %d is the newest",
                 first,
                 state.revision());
-        Optional<WatchEnd> obstacle = whyNotOpen(first);
-        if (obstacle.isPresent()) {
-            sink.end(obstacle.get());
+        Optional<WatchEnd> error = whyNotOpen(first);
+        if (error.isPresent()) {
+            sink.end(error.get());
             return Optional.empty();
         }
         if (watchers.isEmpty()) begin();
-        var watcher = new Watcher(++lastId, interest, progressNanos, sink);
+        var watcher = new Watcher(++lastId, filter, progressNanos, sink);
         watcher.next = ChangeId.first(first);
         watchers.put(watcher.id, watcher);
-        places += watcher.places();
-        open.hold(places);
+        weight += watcher.weight();
+        open.hold(weight);
         marks.add(watcher, nowNanos);
         queue(watcher);
         return Optional.of(watcher.id);
@@ -97,13 +99,13 @@ public final class WatchHub {
 
     private Optional<WatchEnd> whyNotOpen(long first) {
         if (isStopping) return Optional.of(new WatchEnd.Stopping());
-        if (isCondemned) return Optional.of(new WatchEnd.Unsound());
+        if (isQuarantined) return Optional.of(new WatchEnd.Corrupt());
         if (isLeaderlessForLong()) return Optional.of(new WatchEnd.NoLeader());
-        if (places >= open.room()) return Optional.of(new WatchEnd.TooMany());
-        long shown = Math.max(state.compactedRevision(), state.jumps().watchableFrom(first));
-        return first >= shown
+        if (weight >= open.capacity()) return Optional.of(new WatchEnd.TooMany());
+        long visible = Math.max(state.compactedRevision(), state.jumps().watchableFrom(first));
+        return first >= visible
                 ? Optional.empty()
-                : Optional.of(new WatchEnd.Compacted(first, shown));
+                : Optional.of(new WatchEnd.Compacted(first, visible));
     }
 
     /** The number of open watches. */
@@ -118,7 +120,7 @@ public final class WatchHub {
 
     /** Starts keeping events. Without watches they cost nothing. */
     private void begin() {
-        state.events().want();
+        state.events().enable();
         restart();
     }
 
@@ -133,14 +135,14 @@ public final class WatchHub {
         if (!state.keyspaces().lastDeleted().isEmpty()) endDeleted();
         for (KeyEvent event : state.events().all()) {
             recent.add(event);
-            for (Watcher watcher : interests.in(event)) concerns(watcher, event.change());
+            for (Watcher watcher : index.matching(event)) wake(watcher, event.change());
         }
         state.events().clear();
         revision = state.revision();
     }
 
-    private void concerns(Watcher watcher, ChangeId change) {
-        if (watcher.waits != Waits.FOR_CHANGES) return;
+    private void wake(Watcher watcher, ChangeId change) {
+        if (watcher.waits != WaitState.FOR_CHANGES) return;
         watcher.next = change;
         queue(watcher);
     }
@@ -149,21 +151,22 @@ public final class WatchHub {
      * Ends all watches, because the state is corrupt. No new one can begin until the state is
      * replaced.
      */
-    public void condemned() {
-        isCondemned = true;
-        while (!watchers.isEmpty()) endSome(new WatchEnd.Unsound());
+    public void quarantined() {
+        isQuarantined = true;
+        while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt());
     }
 
     /** The state may be served again. */
-    public void acquitted() {
-        isCondemned = false;
+    public void cleared() {
+        isQuarantined = false;
     }
 
     /** Ends the watches of deleted keyspaces in their turn, whatever else they wait for. */
     private void endDeleted() {
         for (Watcher watcher : watchers.values()) {
             boolean waits =
-                    watcher.waits == Waits.FOR_CHANGES || watcher.waits == Waits.FOR_ITS_SINK;
+                    watcher.waits == WaitState.FOR_CHANGES
+                            || watcher.waits == WaitState.FOR_ITS_SINK;
             if (waits && isDeleted(watcher)) queue(watcher);
         }
     }
@@ -181,26 +184,26 @@ public final class WatchHub {
         if (watchers.isEmpty()) return;
         ChangeId missed = ChangeId.first(revision + 1);
         restart();
-        for (Watcher watcher : watchers.values()) concerns(watcher, missed);
+        for (Watcher watcher : watchers.values()) wake(watcher, missed);
     }
 
     /** Handles a signal. */
-    public void take(WatchSignal signal) {
+    public void handle(WatchSignal signal) {
         switch (signal) {
             case WatchSignal.Ready(long id) ->
                     watcher(id)
-                            .filter(watcher -> watcher.waits == Waits.FOR_ITS_SINK)
+                            .filter(watcher -> watcher.waits == WaitState.FOR_ITS_SINK)
                             .ifPresent(this::queue);
             case WatchSignal.Closed(long id) -> watcher(id).ifPresent(this::remove);
             case WatchSignal.PageRead(long id, FeedPage page) -> {
                 reading--;
-                watcher(id).ifPresent(watcher -> takePage(watcher, page));
+                watcher(id).ifPresent(watcher -> handlePage(watcher, page));
             }
             case WatchSignal.PageLost(long id) -> {
                 reading--;
                 watcher(id).ifPresent(this::queue);
             }
-            case WatchSignal.GoOn() -> {}
+            case WatchSignal.Resume() -> {}
         }
     }
 
@@ -213,15 +216,17 @@ public final class WatchHub {
         nowNanos = now;
         if (hasLeader) leaderlessSinceNanos = Optional.empty();
         else if (leaderlessSinceNanos.isEmpty()) leaderlessSinceNanos = Optional.of(now);
-        if (places == 0) return;
+        if (weight == 0) return;
         if (isLeaderlessForLong()) endSome(new WatchEnd.NoLeader());
-        marks.due(nowNanos, this::owesMark);
+        marks.due(nowNanos, this::progressDue);
     }
 
-    /** Says when the hub needs a turn: for a progress notification, or because there is no leader. */
+    /**
+     * Says when the hub needs a turn: for a progress notification, or because there is no leader.
+     */
     public void arm(Alarm alarm, boolean hasLeader) {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
-        if (places == 0) return;
+        if (weight == 0) return;
         marks.arm(alarm);
         leaderlessSinceNanos.ifPresent(since -> alarm.at(since + limits.leaderlessNanos()));
     }
@@ -231,9 +236,9 @@ public final class WatchHub {
                 && nowNanos - leaderlessSinceNanos.get() >= limits.leaderlessNanos();
     }
 
-    private void owesMark(Watcher watcher) {
-        watcher.isOwedMark = true;
-        concerns(watcher, ChangeId.first(revision + 1));
+    private void progressDue(Watcher watcher) {
+        watcher.needsProgress = true;
+        wake(watcher, ChangeId.first(revision + 1));
     }
 
     /** Ends all watches, and refuses new ones. */
@@ -246,7 +251,7 @@ public final class WatchHub {
     private void endSome(WatchEnd why) {
         List<Watcher> some = new ArrayList<>();
         for (Watcher watcher : watchers.values()) {
-            if (some.size() == limits.sendingsPerTurn()) break;
+            if (some.size() == limits.batchesPerTurn()) break;
             some.add(watcher);
         }
         for (Watcher watcher : some) end(watcher, why);
@@ -258,26 +263,26 @@ public final class WatchHub {
     }
 
     private void remove(Watcher watcher) {
-        await(watcher, Waits.FOR_NOTHING);
+        await(watcher, WaitState.FOR_NOTHING);
         watchers.remove(watcher.id);
-        places -= watcher.places();
-        open.hold(places);
+        weight -= watcher.weight();
+        open.hold(weight);
         marks.remove(watcher);
         if (!watchers.isEmpty()) return;
-        state.events().dismiss();
+        state.events().disable();
         restart();
     }
 
     private void queue(Watcher watcher) {
-        await(watcher, Waits.FOR_ITS_TURN);
+        await(watcher, WaitState.FOR_ITS_TURN);
         due.add(watcher);
     }
 
     /** Only watches that wait for changes can be found, so a batch pays for each at most once. */
-    private void await(Watcher watcher, Waits what) {
-        if (watcher.waits == Waits.FOR_CHANGES) interests.remove(watcher);
+    private void await(Watcher watcher, WaitState what) {
+        if (watcher.waits == WaitState.FOR_CHANGES) index.remove(watcher);
         watcher.waits = what;
-        if (what == Waits.FOR_CHANGES) interests.add(watcher);
+        if (what == WaitState.FOR_CHANGES) index.add(watcher);
     }
 
     /**
@@ -287,33 +292,33 @@ public final class WatchHub {
      */
     public void turnEnds(long round) {
         term = round;
-        int sendings = 0;
+        int batches = 0;
         long bytes = 0;
         while (!due.isEmpty()
-                && sendings < limits.sendingsPerTurn()
+                && batches < limits.batchesPerTurn()
                 && bytes < limits.bytesPerTurn()) {
-            sendings++;
+            batches++;
             bytes += serve(due.poll());
         }
         while (!behind.isEmpty() && reading < limits.readsMax()) read(behind.poll());
-        recent.makeRoomForOthers();
-        if (!due.isEmpty()) ports.goOn();
+        recent.shrinkToShare();
+        if (!due.isEmpty()) ports.requestTurn();
     }
 
     /** Serves a watch in its turn. Returns how many bytes of events it sent. */
     private long serve(Watcher watcher) {
-        if (watcher.waits != Waits.FOR_ITS_TURN) return 0;
+        if (watcher.waits != WaitState.FOR_ITS_TURN) return 0;
         if (isDeleted(watcher)) {
             end(watcher, new WatchEnd.KeyspaceDeleted());
             return 0;
         }
         if (!watcher.sink.isReady()) {
-            watcher.waits = Waits.FOR_ITS_SINK;
+            watcher.waits = WaitState.FOR_ITS_SINK;
             return 0;
         }
         if (recent.covers(watcher.next)) return sendRecent(watcher);
-        if (watcher.isOwedMark) send(watcher, List.of());
-        watcher.waits = Waits.FOR_A_READ;
+        if (watcher.needsProgress) send(watcher, List.of());
+        watcher.waits = WaitState.FOR_A_READ;
         behind.add(watcher);
         return 0;
     }
@@ -325,11 +330,11 @@ public final class WatchHub {
         int end = Math.min(recent.size(), at + limits.rowsMax());
         for (; at < end; at++) {
             KeyEvent event = recent.at(at);
-            if (!watcher.interest.wants(event)) continue;
-            KeyEvent shown = watcher.interest.shown(event);
-            if (bytes + shown.bytes() > limits.responseBytes() && !events.isEmpty()) break;
-            bytes += shown.bytes();
-            events.add(shown);
+            if (!watcher.filter.matches(event)) continue;
+            KeyEvent visible = watcher.filter.project(event);
+            if (bytes + visible.bytes() > limits.responseBytes() && !events.isEmpty()) break;
+            bytes += visible.bytes();
+            events.add(visible);
         }
         boolean isAll = at == recent.size();
         watcher.next = isAll ? ChangeId.first(revision + 1) : recent.at(at).change();
@@ -338,13 +343,13 @@ public final class WatchHub {
     }
 
     private void read(Watcher watcher) {
-        if (watcher.waits != Waits.FOR_A_READ) return;
+        if (watcher.waits != WaitState.FOR_A_READ) return;
         if (isDeleted(watcher)) {
             end(watcher, new WatchEnd.KeyspaceDeleted());
             return;
         }
         if (!watcher.sink.isReady()) {
-            watcher.waits = Waits.FOR_ITS_SINK;
+            watcher.waits = WaitState.FOR_ITS_SINK;
             return;
         }
         long compacted = state.compactedRevision();
@@ -352,34 +357,34 @@ public final class WatchHub {
             end(watcher, new WatchEnd.Compacted(watcher.next.revision(), compacted));
             return;
         }
-        watcher.waits = Waits.FOR_A_PAGE;
+        watcher.waits = WaitState.FOR_A_PAGE;
         reading++;
         ports.read(
-                new PageWork(
+                new WatchPageTask(
                         watcher.id,
                         state.view(),
-                        watcher.interest,
+                        watcher.filter,
                         watcher.next,
                         limits.responseBytes(),
                         limits.rowsMax()));
     }
 
-    private void takePage(Watcher watcher, FeedPage page) {
+    private void handlePage(Watcher watcher, FeedPage page) {
         watcher.next = page.next();
         deliver(watcher, page.events());
     }
 
     /** Sends the collected events, and determines what the watch waits for next. */
     private void deliver(Watcher watcher, List<KeyEvent> events) {
-        if (!events.isEmpty() || watcher.isOwedMark) send(watcher, events);
-        if (watcher.next.revision() > revision) await(watcher, Waits.FOR_CHANGES);
+        if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
+        if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
         else queue(watcher);
     }
 
     private void send(Watcher watcher, List<KeyEvent> events) {
-        watcher.isOwedMark = false;
-        watcher.markDueNanos = nowNanos + watcher.progressNanos;
-        watcher.sink.send(new Sending(events, watcher.next.revision() - 1, term, revision));
+        watcher.needsProgress = false;
+        watcher.progressDueNanos = nowNanos + watcher.progressNanos;
+        watcher.sink.send(new WatchBatch(events, watcher.next.revision() - 1, term, revision));
     }
 
     /** The size of the buffer of recent changes, in bytes. */
@@ -394,6 +399,6 @@ public final class WatchHub {
 
     /** How many comparisons it has taken so far to find the watches of changes. */
     long work() {
-        return interests.work();
+        return index.work();
     }
 }

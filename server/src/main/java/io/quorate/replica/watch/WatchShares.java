@@ -1,6 +1,6 @@
 package io.quorate.replica.watch;
 
-import io.quorate.core.Share;
+import io.quorate.core.BudgetShare;
 
 /**
  * A group's shares of the node's {@link WatchLimits}.
@@ -8,15 +8,16 @@ import io.quorate.core.Share;
  * @param watches the open watches
  * @param recent the bytes of recent changes
  */
-public record WatchShares(Share watches, Share recent) {
+public record WatchShares(BudgetShare watches, BudgetShare recent) {
 
     /** For the first group of a node. */
     public static WatchShares of(WatchLimits limits) {
-        return new WatchShares(Share.of(limits.watchesMax()), Share.of(limits.recentBytes()));
+        return new WatchShares(
+                BudgetShare.of(limits.watchesMax()), BudgetShare.of(limits.recentBytes()));
     }
 
     /** For another group of the same node. */
     public WatchShares another() {
-        return new WatchShares(watches.another(), recent.another());
+        return new WatchShares(watches.newShare(), recent.newShare());
     }
 }

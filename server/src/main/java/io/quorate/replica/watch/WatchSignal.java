@@ -1,6 +1,6 @@
 package io.quorate.replica.watch;
 
-import io.quorate.core.state.FeedPage;
+import io.quorate.core.state.mvcc.FeedPage;
 
 /** A signal that reaches a hub between two turns. */
 public sealed interface WatchSignal {
@@ -18,5 +18,5 @@ public sealed interface WatchSignal {
     record PageLost(long watch) implements WatchSignal {}
 
     /** The hub gets the turn that it requested. */
-    record GoOn() implements WatchSignal {}
+    record Resume() implements WatchSignal {}
 }

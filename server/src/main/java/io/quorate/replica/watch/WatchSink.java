@@ -10,7 +10,7 @@ public interface WatchSink {
     boolean isReady();
 
     /** Takes the next events. */
-    void send(Sending sending);
+    void send(WatchBatch batch);
 
     /** The watch has ended. No more events follow. */
     void end(WatchEnd why);

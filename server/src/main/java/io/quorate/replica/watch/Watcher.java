@@ -1,13 +1,13 @@
 package io.quorate.replica.watch;
 
-import io.quorate.core.state.ChangeId;
-import io.quorate.core.state.Interest;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.core.state.row.ChangeId;
 
 /** The hub's record of one watch: its filter and its position. */
 final class Watcher {
 
     /** What the watch waits for. */
-    enum Waits {
+    enum WaitState {
         /** For a change. It has got everything that there is. */
         FOR_CHANGES,
         /** For its turn to get the next events or a progress notification. */
@@ -23,10 +23,10 @@ final class Watcher {
     }
 
     /** A watch counts once more against the limit for this many bytes of its bounds. */
-    private static final int BYTES_A_PLACE = 2 << 10;
+    private static final int BYTES_PER_WEIGHT = 2 << 10;
 
     final long id;
-    final Interest interest;
+    final WatchSelector filter;
     final long progressNanos;
     final WatchSink sink;
 
@@ -36,27 +36,27 @@ final class Watcher {
     /** The first change that the watch has neither got nor skipped, if there is one. */
     ChangeId next;
 
-    Waits waits = Waits.FOR_ITS_TURN;
+    WaitState waits = WaitState.FOR_ITS_TURN;
 
     /** Whether the watch should get a message in its turn, even if only to report its position. */
-    boolean isOwedMark = true;
+    boolean needsProgress = true;
 
     /** When the watch should get a progress notification if there is no other message before. */
-    long markDueNanos;
+    long progressDueNanos;
 
-    /** When {@link ProgressMarks} checks the watch again. */
-    long markCheckNanos;
+    /** When {@link ProgressNotifier} checks the watch again. */
+    long progressCheckNanos;
 
-    Watcher(long id, Interest interest, long progressNanos, WatchSink sink) {
+    Watcher(long id, WatchSelector filter, long progressNanos, WatchSink sink) {
         this.id = id;
-        this.interest = interest;
-        this.keyspace = interest.span().keyspace();
+        this.filter = filter;
+        this.keyspace = filter.span().keyspace();
         this.progressNanos = progressNanos;
         this.sink = sink;
     }
 
     /** How many times it counts against the node's limit of watches. */
-    int places() {
-        return 1 + (interest.span().from().size() + interest.span().to().size()) / BYTES_A_PLACE;
+    int weight() {
+        return 1 + (filter.span().from().size() + filter.span().to().size()) / BYTES_PER_WEIGHT;
     }
 }

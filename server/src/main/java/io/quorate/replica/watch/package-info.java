@@ -1,11 +1,11 @@
 /**
  * Watches: each watcher gets the changes in order, without a gap, at its own pace. A watcher has no
- * queue, only a position in the sequence of changes. It reads from one buffer of recent changes that
- * all share, or from the store if it is further behind. So a watcher that reads nothing costs a few
- * hundred bytes, and no writer waits for it.
+ * queue, only a position in the sequence of changes. It reads from one buffer of recent changes
+ * that all share, or from the store if it is further behind. So a watcher that reads nothing costs
+ * a few hundred bytes, and no writer waits for it.
  *
- * <p>The replica's loop owns this package, which is deterministic like the whole replica layer. It must not
- * know who watches, over what protocol, nor which thread reads the store.
+ * <p>The replica's loop owns this package, which is deterministic like the whole replica layer. It
+ * must not know who watches, over what protocol, nor which thread reads the store.
  *
  * <p>Start reading at {@link io.quorate.replica.watch.WatchHub}.
  */

@@ -2,7 +2,7 @@ package io.quorate.adapter.file;
 
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
-import io.quorate.replica.journal.DiskFull;
+import io.quorate.replica.journal.DiskFullException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class FaultyDisk implements Disk {
 
     private final Disk disk;
-    private final AtomicInteger forces = new AtomicInteger();
+    private final AtomicInteger syncs = new AtomicInteger();
     private volatile boolean isFull;
-    private volatile boolean failsForce;
+    private volatile boolean failsSync;
     private volatile boolean failsWrite;
-    private volatile CountDownLatch forceWaitsFor = new CountDownLatch(0);
+    private volatile CountDownLatch syncWaitsFor = new CountDownLatch(0);
 
     FaultyDisk(Disk disk) {
         this.disk = disk;
@@ -29,20 +29,20 @@ final class FaultyDisk implements Disk {
     }
 
     /** The next fsync fails, and all after it seem to succeed, as on a real one. */
-    void failNextForce() {
-        failsForce = true;
+    void failNextSync() {
+        failsSync = true;
     }
 
     void failNextWrite() {
         failsWrite = true;
     }
 
-    void forcesWaitFor(CountDownLatch latch) {
-        forceWaitsFor = latch;
+    void syncsWaitFor(CountDownLatch latch) {
+        syncWaitsFor = latch;
     }
 
-    int forces() {
-        return forces.get();
+    int syncs() {
+        return syncs.get();
     }
 
     @Override
@@ -52,7 +52,7 @@ final class FaultyDisk implements Disk {
 
     @Override
     public DiskFile create(String name, long bytes) throws IOException {
-        if (isFull) throw new DiskFull("no room for " + name, null);
+        if (isFull) throw new DiskFullException("no room for " + name, null);
         return new File(disk.create(name, bytes));
     }
 
@@ -72,8 +72,8 @@ final class FaultyDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() throws IOException {
-        disk.forceDirectory();
+    public void syncDirectory() throws IOException {
+        disk.syncDirectory();
     }
 
     @Override
@@ -109,18 +109,18 @@ final class FaultyDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             try {
-                forceWaitsFor.await();
+                syncWaitsFor.await();
             } catch (InterruptedException e) {
                 throw new IOException(e);
             }
-            forces.incrementAndGet();
-            if (failsForce) {
-                failsForce = false;
+            syncs.incrementAndGet();
+            if (failsSync) {
+                failsSync = false;
                 throw new IOException("Input/output error");
             }
-            file.force();
+            file.sync();
         }
 
         @Override

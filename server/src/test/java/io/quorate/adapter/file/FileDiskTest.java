@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskContract;
 import io.quorate.replica.journal.Journal;
-import io.quorate.replica.journal.JournalDamaged;
+import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
 
 import org.junit.jupiter.api.Test;
@@ -64,8 +64,8 @@ class FileDiskTest extends DiskContract {
         String segment = disk.list().getFirst().name();
         disk.delete(segment);
         makeDirectory(segment);
-        JournalDamaged damaged =
-                assertThrows(JournalDamaged.class, () -> Journal.open(disk, limits));
+        JournalCorruptException damaged =
+                assertThrows(JournalCorruptException.class, () -> Journal.open(disk, limits));
         assertTrue(damaged.getMessage().contains(segment), "" + damaged);
     }
 }

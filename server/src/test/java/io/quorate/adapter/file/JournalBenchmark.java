@@ -1,15 +1,15 @@
 package io.quorate.adapter.file;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.journal.Append;
-import io.quorate.replica.journal.Backlog;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
-import io.quorate.replica.journal.JournalWork.Post;
+import io.quorate.replica.journal.JournalQueue.Request;
+import io.quorate.replica.journal.SegmentBacklog;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -46,27 +46,26 @@ final class JournalBenchmark {
             int batches = 400_000 / entriesOfABatch;
             long index = 1;
             long staging = 0;
-            long[] forces = new long[Math.min(batches, 4_000)];
-            for (int round = 0; round < forces.length; round++) {
-                List<Append> batch = batch(index, entriesOfABatch);
+            long[] syncs = new long[Math.min(batches, 4_000)];
+            for (int round = 0; round < syncs.length; round++) {
+                List<GroupAppend> batch = batch(index, entriesOfABatch);
                 index += entriesOfABatch;
                 long began = threads.getCurrentThreadCpuTime();
                 journal.stage(batch);
-                if (round >= forces.length / 2)
-                    staging += threads.getCurrentThreadCpuTime() - began;
+                if (round >= syncs.length / 2) staging += threads.getCurrentThreadCpuTime() - began;
                 long staged = System.nanoTime();
-                journal.force();
-                forces[round] = System.nanoTime() - staged;
+                journal.sync();
+                syncs[round] = System.nanoTime() - staged;
             }
-            long measured = (forces.length - forces.length / 2) * (long) entriesOfABatch;
-            Arrays.sort(forces);
+            long measured = (syncs.length - syncs.length / 2) * (long) entriesOfABatch;
+            Arrays.sort(syncs);
             System.out.printf(
                     "batches of %d: stage %d ns of CPU an entry, write included,"
                             + " force p50 %d us, p99 %d us%n",
                     entriesOfABatch,
                     staging / measured,
-                    forces[forces.length / 2] / 1_000,
-                    forces[forces.length * 99 / 100] / 1_000);
+                    syncs[syncs.length / 2] / 1_000,
+                    syncs[syncs.length * 99 / 100] / 1_000);
         }
         delete(directory);
     }
@@ -74,7 +73,7 @@ final class JournalBenchmark {
     private static void through(Path parent, int window, int entries) throws Exception {
         Path directory = Files.createTempDirectory(parent, "through");
         var room = new Semaphore(window);
-        var listener = new Counting(room);
+        var listener = new CountingListener(room);
         try (var thread =
                 new JournalThread(
                                 Journal.open(FileDisk.open(directory), JournalLimits.defaults()),
@@ -85,8 +84,9 @@ final class JournalBenchmark {
             long ticket = 0;
             while (System.nanoTime() - began < 4_000_000_000L) {
                 room.acquire();
-                List<Durable> records = batch(index, entries).getFirst().records();
-                thread.post(List.of(new Post.Persist(G1, new Effect.Persist(++ticket, records))));
+                List<JournalRecord> records = batch(index, entries).getFirst().records();
+                thread.post(
+                        List.of(new Request.Persist(G1, new Effect.Persist(++ticket, records))));
                 index += entries;
             }
             room.acquire(window);
@@ -99,17 +99,17 @@ final class JournalBenchmark {
                     ticket / seconds,
                     index / seconds,
                     listener.batches / seconds,
-                    listener.longestForce / 1_000);
+                    listener.longestSync / 1_000);
         }
         delete(directory);
     }
 
-    private static List<Append> batch(long first, int count) {
+    private static List<GroupAppend> batch(long first, int count) {
         List<Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             entries.add(Entry.command(1, first + i, Bytes.wrap(new byte[PAYLOAD_BYTES])));
         }
-        return List.of(new Append(G1, List.of(new Durable.Written(entries))));
+        return List.of(new GroupAppend(G1, List.of(new JournalRecord.Written(entries))));
     }
 
     private static void delete(Path directory) throws Exception {
@@ -119,13 +119,13 @@ final class JournalBenchmark {
         Files.delete(directory);
     }
 
-    private static final class Counting implements JournalListener {
+    private static final class CountingListener implements JournalListener {
         private final Semaphore room;
         private long last;
         private long batches;
-        private long longestForce;
+        private long longestSync;
 
-        Counting(Semaphore room) {
+        CountingListener(Semaphore room) {
             this.room = room;
         }
 
@@ -139,10 +139,10 @@ final class JournalBenchmark {
         public void fetched(GroupId group, long ticket, List<Entry> entries) {}
 
         @Override
-        public void backlog(GroupId group, Backlog backlog) {}
+        public void backlog(GroupId group, SegmentBacklog backlog) {}
 
         @Override
-        public void room(boolean hasRoom) {}
+        public void spaceChanged(boolean hasRoom) {}
 
         @Override
         public void failed(Throwable cause) {
@@ -150,9 +150,9 @@ final class JournalBenchmark {
         }
 
         @Override
-        public void wrote(int persists, long bytes, long writeNanos, long forceNanos) {
+        public void wrote(int persists, long bytes, long writeNanos, long syncNanos) {
             batches++;
-            longestForce = Math.max(longestForce, forceNanos);
+            longestSync = Math.max(longestSync, syncNanos);
         }
     }
 }

@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.replica.Durability;
-import io.quorate.replica.journal.Backlog;
+import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalLimits;
-import io.quorate.replica.node.PassPosts;
+import io.quorate.replica.journal.SegmentBacklog;
+import io.quorate.replica.node.JournalBatcher;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,10 +65,10 @@ class JournalThreadTest {
         }
 
         @Override
-        public void backlog(GroupId group, Backlog backlog) {}
+        public void backlog(GroupId group, SegmentBacklog backlog) {}
 
         @Override
-        public void room(boolean hasRoom) {
+        public void spaceChanged(boolean hasRoom) {
             told.add(new Told.Room(hasRoom));
         }
 
@@ -116,7 +116,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void allThatWaitsIsOneBatchAndOneForceForAllGroups() throws Exception {
+    void waitingWritesOfAllGroupsShareOneBatchAndOneFsync() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         try (var thread = new JournalThread(Journal.open(disk, SMALL), ears)) {
             for (int i = 1; i <= 20; i++) {
@@ -132,7 +132,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void aFailedForceIsToldOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
+    void aFailedFsyncIsReportedOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         int forces;
         // The disk has no space for a segment ahead, so that no other fsync takes the fault.
@@ -143,20 +143,20 @@ class JournalThreadTest {
             to(thread).persist(G1, persist(1));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
-            forces = disk.forces();
-            disk.failNextForce();
+            forces = disk.syncs();
+            disk.failNextSync();
             to(thread).persist(G1, persist(2));
             IOException cause = assertInstanceOf(IOException.class, failed().cause());
             assertEquals("Input/output error", cause.getMessage());
             to(thread).persist(G1, persist(3));
             to(thread).fetch(G1, new Effect.FetchEntries(1, 1, 1, 1));
         }
-        assertEquals(forces + 1, disk.forces(), "a failed force is not tried again");
+        assertEquals(forces + 1, disk.syncs(), "a failed force is not tried again");
         assertEquals(List.of(), List.copyOf(ears.told));
     }
 
     @Test
-    void aFailedWriteIsToldOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
+    void aFailedWriteIsReportedOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
@@ -171,19 +171,19 @@ class JournalThreadTest {
     }
 
     @Test
-    void aBrokenInvariantIsToldAsAFailure() throws Exception {
+    void aBrokenInvariantIsReportedAsAFailure() throws Exception {
         try (var thread = thread(FileDisk.open(directory))) {
             to(thread).persist(G1, persist(1));
             ears.until(new Told.Persisted(G1, 1));
             ears.next();
             to(thread).release(G1, 1);
-            to(thread).persist(G1, new Effect.Persist(2, List.of(new Durable.Truncated(1))));
+            to(thread).persist(G1, new Effect.Persist(2, List.of(new JournalRecord.Truncated(1))));
             assertInstanceOf(InvariantViolation.class, failed().cause());
         }
     }
 
     @Test
-    void onAFullDiskWritesWaitReadsGoOnAndRoomIsToldBothWays() throws Exception {
+    void onAFullDiskWritesWaitReadsGoOnAndBothChangesAreReported() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
@@ -207,7 +207,7 @@ class JournalThreadTest {
 
     /** A snapshot was installed, and its log released, while a truncation waited for space. */
     @Test
-    void aReleaseMayOvertakeATruncationThatWaitsForRoom() throws Exception {
+    void aReleaseMayOvertakeATruncationThatWaitsForSpace() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         Journal journal = Journal.open(disk, SMALL);
         disk.full(true);
@@ -218,9 +218,13 @@ class JournalThreadTest {
             for (int i = 1; i <= last; i++) to(thread).persist(G1, persist(i));
             to(thread)
                     .persist(
-                            G1, new Effect.Persist(last + 1, List.of(new Durable.Truncated(last))));
+                            G1,
+                            new Effect.Persist(
+                                    last + 1, List.of(new JournalRecord.Truncated(last))));
             to(thread)
-                    .persist(G1, new Effect.Persist(last + 2, List.of(new Durable.Rebased(base))));
+                    .persist(
+                            G1,
+                            new Effect.Persist(last + 2, List.of(new JournalRecord.Rebased(base))));
             to(thread).release(G1, base.index());
             disk.full(false);
             ears.until(new Told.Persisted(G1, last + 2));
@@ -248,7 +252,7 @@ class JournalThreadTest {
         var gate = new CountDownLatch(1);
         var disk = new FaultyDisk(FileDisk.open(directory));
         var thread = thread(disk);
-        disk.forcesWaitFor(gate);
+        disk.syncsWaitFor(gate);
         for (int i = 1; i <= 50; i++) to(thread).persist(G1, persist(i));
         Thread closing = Thread.ofPlatform().start(() -> close(thread));
         gate.countDown();
@@ -256,8 +260,8 @@ class JournalThreadTest {
         assertTrue(ears.told.contains(new Told.Persisted(G1, 50)), "" + ears.told);
     }
 
-    private static Durability to(JournalThread thread) {
-        return new PassPosts(thread::post, () -> false);
+    private static JournalPort to(JournalThread thread) {
+        return new JournalBatcher(thread::post, () -> false);
     }
 
     private static void close(JournalThread thread) {
@@ -285,7 +289,7 @@ class JournalThreadTest {
     }
 
     private static Effect.Persist persist(int index) {
-        return new Effect.Persist(index, List.of(new Durable.Written(List.of(entry(index)))));
+        return new Effect.Persist(index, List.of(new JournalRecord.Written(List.of(entry(index)))));
     }
 
     private static Entry entry(int index) {

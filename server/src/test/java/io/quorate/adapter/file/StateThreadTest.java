@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.replica.StateWork;
-import io.quorate.replica.snapshot.MemoryStates;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateWorker;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +34,12 @@ class StateThreadTest {
 
     StateThreadTest() throws IOException {
         var disk = new MemoryStates(1);
-        states = new StateThread(StateShelf.open(disk, disk), _ -> {}, failures::add);
+        states = new StateThread(StateDirectories.open(disk, disk), _ -> {}, failures::add);
     }
 
     /** A long task whose caller is gone when it ends. */
     private void beginSomethingLong() throws InterruptedException {
-        states.ask(
+        states.submit(
                 _ -> {
                     begun.countDown();
                     awaitEnd();
@@ -60,7 +60,7 @@ class StateThreadTest {
     }
 
     @Test
-    void anAnswerThatNobodyHearsAnyMoreIsNoFailure() throws Exception {
+    void aResponseWithoutAReceiverIsNoFailure() throws Exception {
         beginSomethingLong();
         states.stop();
         mayEnd.countDown();
@@ -71,7 +71,7 @@ class StateThreadTest {
     @Test
     void whatHasNotBegunIsLeftUndone() throws Exception {
         beginSomethingLong();
-        states.ask(_ -> failures.add(new AssertionError("it began")), _ -> {});
+        states.submit(_ -> failures.add(new AssertionError("it began")), _ -> {});
         states.stop();
         mayEnd.countDown();
         assertTrue(states.hasEndedWithin(LONG));
@@ -88,27 +88,27 @@ class StateThreadTest {
     }
 
     @Test
-    void aFailedDiskIsToldAndTheRestIsNotLost() {
+    void aFailedDiskIsReportedAndTheRestIsNotLost() {
         var failed = new IOException("Input/output error");
         states.post(
-                StateWork.Cost.BLOCK,
+                StateWorker.Cost.BLOCK,
                 () -> {
                     throw failed;
                 });
         states.post(
-                StateWork.Cost.BLOCK,
+                StateWorker.Cost.BLOCK,
                 () -> {
                     throw new RejectedExecutionException("nobody stops");
                 });
-        var answers = new LinkedBlockingQueue<Optional<String>>();
-        states.ask(
+        var responses = new LinkedBlockingQueue<Optional<String>>();
+        states.submit(
                 _ -> {
                     throw failed;
                 },
-                answers::add);
-        states.ask(_ -> "done", answers::add);
-        assertEquals(Optional.empty(), assertDoesNotThrow(answers::take));
-        assertEquals(Optional.of("done"), assertDoesNotThrow(answers::take));
+                responses::add);
+        states.submit(_ -> "done", responses::add);
+        assertEquals(Optional.empty(), assertDoesNotThrow(responses::take));
+        assertEquals(Optional.of("done"), assertDoesNotThrow(responses::take));
         assertSame(failed, failures.poll());
         assertInstanceOf(RejectedExecutionException.class, failures.poll());
         assertTrue(states.hasEndedWithin(LONG));

@@ -8,9 +8,9 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.ServedState;
+import io.quorate.adapter.grpc.access.ServiceFixture;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
@@ -29,7 +29,7 @@ import java.util.List;
 /** A client that renews leases on a stream. */
 final class LeasesServiceTest {
 
-    private final ServedState served = new ServedState();
+    private final ServiceFixture served = new ServiceFixture();
     private final LeasesService service =
             new LeasesService(served.turns, served.writes, served.headers, served.failures);
     private final FakeCall<LeaseResponse> call = new FakeCall<>();
@@ -44,11 +44,11 @@ final class LeasesServiceTest {
     }
 
     private List<Long> kept() {
-        return call.answers.stream().map(LeaseResponse::getLease).toList();
+        return call.responses.stream().map(LeaseResponse::getLease).toList();
     }
 
     @Test
-    void oneRequestIsTakenAtATimeAndAnotherAfterItsAnswer() {
+    void oneRequestIsTakenAtATimeAndAnotherAfterItsResponse() {
         assertEquals(1, call.requested);
         keep(1);
         assertEquals(1, call.requested);
@@ -67,15 +67,15 @@ final class LeasesServiceTest {
         served.settle();
         assertEquals(List.of(), kept());
         assertEquals(1, call.requested);
-        call.readOn();
-        call.readOn();
+        call.resumeReading();
+        call.resumeReading();
         served.settle();
         assertEquals(List.of(1L), kept());
         assertEquals(2, call.requested);
     }
 
     @Test
-    void aStreamEndsAfterTheAnswerToItsLastRequest() {
+    void aStreamEndsAfterTheResponseToItsLastRequest() {
         keep(1);
         requests.onCompleted();
         assertFalse(call.isCompleted);
@@ -102,16 +102,16 @@ final class LeasesServiceTest {
     }
 
     @Test
-    void aStreamThatTakesTooMuchMemoryIsRefusedAfterTheAnswerThatItIsOwed() {
+    void aStreamThatTakesTooMuchMemoryIsRefusedAfterItsPendingResponse() {
         var memory = CallMemory.of(0, 0);
         var metered =
-                Metered.factory(memory, Runnable::run).newServerStreamTracer("", new Metadata());
+                CallMeter.factory(memory, Runnable::run).newServerStreamTracer("", new Metadata());
         var refused = new FakeCall<LeaseResponse>();
         var request = KeepLeaseRequest.newBuilder().setLease(1).build();
         metered.filterContext(Context.ROOT).run(() -> service.keepAlive(refused).onNext(request));
         metered.inboundWireSize(1 << 20);
         served.settle();
-        assertEquals(1, refused.answers.size());
+        assertEquals(1, refused.responses.size());
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, refused.failure.orElseThrow().getCode());
     }
 
@@ -125,7 +125,7 @@ final class LeasesServiceTest {
         var revoked = new FakeCall<RevokeLeaseResponse>();
         service.revoke(RevokeLeaseRequest.newBuilder().setLease(1).build(), revoked);
         served.settle();
-        assertEquals(before + 1, revoked.answers.getFirst().getHeader().getRevision());
+        assertEquals(before + 1, revoked.responses.getFirst().getHeader().getRevision());
     }
 
     @Test

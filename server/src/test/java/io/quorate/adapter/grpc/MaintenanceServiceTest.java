@@ -8,9 +8,9 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.MockTicker;
 import io.netty.util.concurrent.Ticker;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
@@ -26,17 +26,17 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Members;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.ReplicaStatus;
-import io.quorate.replica.Standing;
-import io.quorate.replica.snapshot.ByteRate;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.snapshot.ByteRateLimiter;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
 import io.quorate.replica.snapshot.Manifest;
-import io.quorate.replica.snapshot.MemoryStates;
 import io.quorate.replica.snapshot.SnapshotFile;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.ReadSnapshotResponse;
@@ -69,27 +69,28 @@ final class MaintenanceServiceTest {
     private final EmbeddedChannel loop = EmbeddedChannel.builder().ticker(time).build();
     private final Source source = this.new Source();
     private MemoryStates states = new MemoryStates(1);
-    private StateShelf shelf;
+    private StateDirectories shelf;
     private KeyValueMachine state;
     private MaintenanceService service;
 
     @BeforeEach
     void start() throws IOException {
 
-        shelf = StateShelf.open(states, states);
+        shelf = StateDirectories.open(states, states);
         state = new KeyValueMachine(shelf.live());
         for (int i = 0; i < VALUES; i++) put("key-" + i, new byte[MIB - 1_000]);
-        var identity = new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
+        var identity =
+                new LocalNodeInfo(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
         service =
                 new MaintenanceService(
                         loop.eventLoop(),
-                        Heading.of(
+                        HeaderSource.of(
                                 this.new Turns(),
-                                new Headers(identity),
-                                new Failures(new PeerDirectory())),
-                        new Failures(new PeerDirectory()),
+                                new ResponseHeaders(identity),
+                                new GrpcErrors(new PeerDirectory())),
+                        new GrpcErrors(new PeerDirectory()),
                         source,
-                        new ByteRate(MIB, MIB),
+                        new ByteRateLimiter(MIB, MIB),
                         time::nanoTime);
         service.start();
     }
@@ -111,7 +112,7 @@ final class MaintenanceServiceTest {
     }
 
     @Test
-    void whatIsReadIsTheSnapshotWhateverIsWrittenMeanwhile() throws Exception {
+    void laterWritesDoNotChangeASnapshot() throws Exception {
         Manifest manifest = take();
         put("later", new byte[10]);
         for (int file = 0; file < manifest.files().size(); file++) {
@@ -121,15 +122,15 @@ final class MaintenanceServiceTest {
                 int length = (int) Math.min(MIB, of.bytes() - at);
                 Asked<ReadSnapshotResponse> read = read(manifest, file, at, length);
                 goOn(1_100);
-                hash.add(Payloads.fromWire(read.answer().getContent()));
+                hash.add(Payloads.fromWire(read.respond().getContent()));
             }
-            assertEquals(of.hash(), hash.take());
+            assertEquals(of.hash(), hash.finish());
         }
         assertEquals(VALUES, manifest.revision());
     }
 
     @Test
-    void aFullDiskIsNamedAsTheMembersOwn() {
+    void aFullDiskIsReportedAsThisMembers() {
         states.fill(true);
 
         assertEquals(
@@ -141,7 +142,7 @@ final class MaintenanceServiceTest {
     void aMemberWithoutDataDoesNotBlameItsDisk() throws IOException {
         shelf.close();
         states = new MemoryStates(2);
-        shelf = StateShelf.open(states, states);
+        shelf = StateDirectories.open(states, states);
 
         Status refusal = takeSnapshot().failure.orElseThrow();
 
@@ -154,7 +155,9 @@ final class MaintenanceServiceTest {
         var orders =
                 new Command.CreateKeyspace(
                         "orders", Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
-        apply(new Command.CreateHome(orders, new Route.InGroup(EngineKind.RAFT, Members.NONE)));
+        apply(
+                new Command.CreateRoutedKeyspace(
+                        orders, new Route.InGroup(EngineKind.RAFT, Members.NONE)));
         assertEquals(Status.Code.UNIMPLEMENTED, takeSnapshot().failure());
         var asked = new Asked<TakeSnapshotResponse>();
         service.takeSnapshot(
@@ -162,11 +165,11 @@ final class MaintenanceServiceTest {
         loop.runPendingTasks();
         assertEquals(
                 List.of(KeyspaceRoute.newBuilder().setKeyspace("orders").setGroup(2).build()),
-                asked.answer().getOtherGroupsList());
+                asked.respond().getOtherGroupsList());
     }
 
     @Test
-    void readsWaitForWhatTheRateAllows() throws Exception {
+    void readsAreRateLimited() throws Exception {
         Manifest manifest = take();
         List<Asked<ReadSnapshotResponse>> reads = readsOf(manifest, 4);
         assertEquals(1, answered(reads));
@@ -203,7 +206,7 @@ final class MaintenanceServiceTest {
     }
 
     @Test
-    void whatIsNotThereIsSaidToBeSo() throws Exception {
+    void readsOfMissingDataAreRefused() throws Exception {
         Manifest manifest = take();
         int file = largest(manifest);
         long bytes = manifest.files().get(file).bytes();
@@ -221,7 +224,7 @@ final class MaintenanceServiceTest {
     }
 
     @Test
-    void twoAreKeptAtATimeAndEachUntilAMinuteAfterItsLastRead() throws Exception {
+    void atMostTwoSnapshotsAreHeldAndEachExpiresAMinuteAfterItsLastRead() throws Exception {
         Manifest first = take();
         put("later", new byte[10]);
         Manifest second = take();
@@ -235,14 +238,15 @@ final class MaintenanceServiceTest {
     }
 
     /**
-     * Nothing was written in between, so both clients share one snapshot. The first release must not take it from the other.
+     * Nothing was written in between, so both clients share one snapshot. The first release must
+     * not take it from the other.
      */
     @Test
-    void whoReleasesASnapshotReleasesItForNobodyElse() throws Exception {
+    void aSharedSnapshotSurvivesItsReleaseByOneClient() throws Exception {
         Manifest snapshot = take();
         assertEquals(snapshot, take());
         release(snapshot);
-        assertEquals(1, read(snapshot, largest(snapshot), 0, 1).answer().getContent().size());
+        assertEquals(1, read(snapshot, largest(snapshot), 0, 1).respond().getContent().size());
         release(snapshot);
         assertEquals(
                 Status.Code.INVALID_ARGUMENT, read(snapshot, largest(snapshot), 0, 1).failure());
@@ -265,7 +269,7 @@ final class MaintenanceServiceTest {
     }
 
     private Manifest take() throws MalformedManifest {
-        return Manifest.decode(Payloads.fromWire(takeSnapshot().answer().getManifest()));
+        return Manifest.decode(Payloads.fromWire(takeSnapshot().respond().getManifest()));
     }
 
     private static int largest(Manifest manifest) {
@@ -317,7 +321,7 @@ final class MaintenanceServiceTest {
         private Optional<T> answer = Optional.empty();
         private Optional<Status> failure = Optional.empty();
 
-        T answer() {
+        T respond() {
             return answer.orElseThrow(() -> new AssertionError("no answer, but " + failure));
         }
 
@@ -341,12 +345,15 @@ final class MaintenanceServiceTest {
     }
 
     /** Every read is served at once. */
-    private final class Turns implements Arrivals {
+    private final class Turns implements ReplicaMailbox {
 
         @Override
-        public void post(Arrival arrival) {
-            if (!(arrival instanceof Arrival.Read read)) throw new AssertionError(arrival);
-            read.answer().serve(state, new Standing(3, new Floor(state.epoch(), state.revision())));
+        public void post(ReplicaInput arrival) {
+            if (!(arrival instanceof ReplicaInput.Read read)) throw new AssertionError(arrival);
+            read.callback()
+                    .serve(
+                            state,
+                            new ReplicaPosition(3, new Floor(state.epoch(), state.revision())));
         }
 
         @Override

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 class ConsoleChangesTest {
 
     private static final Duration LONG = Duration.ofSeconds(50);
-    private static final Probe NEVER = CompletableFuture::new;
+    private static final HealthProbe NEVER = CompletableFuture::new;
     private static final String BYTES = "content-type: application/octet-stream";
     private static final String OWN = "host: h:7301\r\norigin: http://h:7301";
 
@@ -36,7 +36,7 @@ class ConsoleChangesTest {
     private HttpServer server;
 
     @BeforeEach
-    void open() throws CannotListen {
+    void open() throws HttpBindException {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -54,7 +54,7 @@ class ConsoleChangesTest {
     private final class Changing extends EchoingConsole {
 
         @Override
-        public boolean takesChanges() {
+        public boolean allowsChanges() {
             return takesChanges;
         }
 
@@ -92,7 +92,7 @@ class ConsoleChangesTest {
         "/console/put?key=aw, '', 'put /k '",
         "/console/delete?keyspace=o&key=aw, '', delete o/k"
     })
-    void aChangeIsOfAKeyOfAKeyspace(String path, String body, String asked) throws Exception {
+    void aChangeNamesAKeyAndAKeyspace(String path, String body, String asked) throws Exception {
         server.close();
         server =
                 HttpServer.open(
@@ -106,7 +106,7 @@ class ConsoleChangesTest {
     }
 
     @Test
-    void whatBecameOfAChangeIsOneOfThree() throws IOException {
+    void aChangeHasOneOfThreeOutcomes() throws IOException {
         RawClient.Response done = post("/console/put?key=aw", OWN + "\r\n" + BYTES, "v");
         assertEquals("HTTP/1.1 200 OK", done.status());
         assertEquals("{\"outcome\":\"done\",\"revision\":7}", done.body());
@@ -162,7 +162,7 @@ class ConsoleChangesTest {
                         + "sec-fetch-site: same-origin",
                 "origin: http://h:7301"
             })
-    void nobodyElseMay(String headers) throws IOException {
+    void otherOriginsMayNotChangeKeys(String headers) throws IOException {
         for (String path : List.of("/console/put?key=aw", "/console/delete?key=aw")) {
             assertEquals(
                     "HTTP/1.1 403 Forbidden", post(path, headers + "\r\n" + BYTES, "v").status());
@@ -178,7 +178,7 @@ class ConsoleChangesTest {
                 "multipart/form-data; boundary=application/octet-stream",
                 ""
             })
-    void whatAFormCanSendIsRefused(String type) throws IOException {
+    void formContentTypesAreRefused(String type) throws IOException {
         RawClient.Response refused =
                 post("/console/put?key=aw", OWN + "\r\ncontent-type: " + type, "v");
         assertEquals("HTTP/1.1 415 Unsupported Media Type", refused.status());
@@ -203,7 +203,7 @@ class ConsoleChangesTest {
         "POST, /console/keys, 'GET, HEAD'",
         "POST, /metrics, 'GET, HEAD'"
     })
-    void anotherMethodIsToldWhichOnesARouteTakes(String method, String path, String allowed)
+    void aWrongMethodGetsTheAllowedOnes(String method, String path, String allowed)
             throws IOException {
         List<String> headers = send(method, path, OWN + "\r\n" + BYTES, "").headers();
         assertTrue(headers.contains("allow: " + allowed), headers::toString);
@@ -219,7 +219,8 @@ class ConsoleChangesTest {
         "POST, /console, 405",
         "POST, /metrics, 405"
     })
-    void whatIsMalformedChangesNothing(String method, String path, String code) throws IOException {
+    void aMalformedRequestChangesNothing(String method, String path, String code)
+            throws IOException {
         String status = send(method, path, OWN + "\r\n" + BYTES, "").status();
         assertTrue(status.startsWith("HTTP/1.1 " + code), status);
         assertFalse(isAsked);

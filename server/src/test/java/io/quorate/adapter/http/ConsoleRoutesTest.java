@@ -25,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 class ConsoleRoutesTest {
 
     private static final Duration LONG = Duration.ofSeconds(50);
-    private static final Probe NEVER = CompletableFuture::new;
+    private static final HealthProbe NEVER = CompletableFuture::new;
 
     /** More than the buffers of a connection hold. */
     private static final int LARGE = 32 << 20;
@@ -34,7 +34,7 @@ class ConsoleRoutesTest {
     private HttpServer server;
 
     @BeforeEach
-    void open() throws CannotListen {
+    void open() throws HttpBindException {
         server = serve(new Asked());
     }
 
@@ -42,18 +42,18 @@ class ConsoleRoutesTest {
     private final class Asked implements Console {
 
         @Override
-        public CompletionStage<String> moment() {
-            return console.moment();
+        public CompletionStage<String> clusterState() {
+            return console.clusterState();
         }
 
         @Override
-        public CompletionStage<String> look(Question question) {
-            return console.look(question);
+        public CompletionStage<String> query(Query question) {
+            return console.query(question);
         }
 
         @Override
-        public boolean takesChanges() {
-            return console.takesChanges();
+        public boolean allowsChanges() {
+            return console.allowsChanges();
         }
 
         @Override
@@ -62,7 +62,7 @@ class ConsoleRoutesTest {
         }
     }
 
-    private static HttpServer serve(Console console) throws CannotListen {
+    private static HttpServer serve(Console console) throws HttpBindException {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new HttpServer.Pages(NEVER, NEVER, NEVER, () -> "", console, List.of("h")),
@@ -96,7 +96,7 @@ class ConsoleRoutesTest {
         "/console/secrets, 404, no such page",
         "/console/../console/secrets, 404, no such page"
     })
-    void answers(String path, String code, String body) throws IOException {
+    void responds(String path, String code, String body) throws IOException {
         try (RawClient client = connect()) {
             RawClient.Response response = client.get(path);
             assertTrue(response.status().startsWith("HTTP/1.1 " + code), response.status());
@@ -123,7 +123,7 @@ class ConsoleRoutesTest {
                 "host: h:7301\r\nsec-fetch-site: same-origin",
                 "host: h:7301\r\nsec-fetch-site: none"
             })
-    void answersItsOwnPageAndWhoIsNoPage(String headers) throws IOException {
+    void servesItsOwnPageAndNonBrowserClients(String headers) throws IOException {
         assertEquals("HTTP/1.1 200 OK", status("/console/keys", headers));
         assertEquals("HTTP/1.1 200 OK", status("/console", headers));
     }
@@ -139,7 +139,7 @@ class ConsoleRoutesTest {
                 "host: h:7301\r\norigin: https://h:7301",
                 "host: h:7301\r\norigin: null"
             })
-    void answersNoPageOfOthers(String headers) throws IOException {
+    void refusesPagesOfOtherOrigins(String headers) throws IOException {
         assertEquals("HTTP/1.1 403 Forbidden", status("/console/keys", headers));
         assertEquals("HTTP/1.1 403 Forbidden", status("/console/events", headers));
         assertEquals("HTTP/1.1 403 Forbidden", status("/console", headers));
@@ -147,7 +147,7 @@ class ConsoleRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cross-site", "same-site"})
-    void othersMayLinkToThePageAndNotAskForWhatItShows(String site) throws IOException {
+    void otherSitesMayLinkToThePageButNotReadItsData(String site) throws IOException {
         String headers = "host: h:7301\r\nsec-fetch-site: " + site;
         assertEquals("HTTP/1.1 200 OK", status("/console", headers));
         assertEquals("HTTP/1.1 403 Forbidden", status("/console/keys", headers));
@@ -162,7 +162,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void whatCannotBeFoundSaysWhyAndNothingElse() throws IOException {
+    void aFailedQueryReportsOnlyItsReason() throws IOException {
         console = new Failing(new IllegalStateException("no leader is known"));
         try (RawClient client = connect()) {
             RawClient.Response response = client.get("/console/keys");
@@ -181,13 +181,13 @@ class ConsoleRoutesTest {
         }
 
         @Override
-        public CompletionStage<String> look(Question question) {
+        public CompletionStage<String> query(Query question) {
             return CompletableFuture.<String>failedFuture(why).thenApply(json -> json);
         }
     }
 
     @Test
-    void nothingOfAPageIsRunThatIsNotThisServers() throws IOException {
+    void pagesRunOnlyThisServersScripts() throws IOException {
         try (RawClient client = connect()) {
             List<String> headers = client.get("/console").headers();
             String policy =
@@ -203,7 +203,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void whoWatchesIsSentWhatThereIsAgainAndAgain() throws IOException {
+    void aSubscriberGetsTheStateRepeatedly() throws IOException {
         try (RawClient client = connect()) {
             client.send(RawClient.request("/console/events"));
             for (int moment = 0; moment < 3; moment++) {
@@ -213,7 +213,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void asManyAsMayWatchDoAndAnotherIsToldSoUntilOneLeaves() throws IOException {
+    void subscribersAboveTheLimitAreRefusedUntilOneLeaves() throws IOException {
         List<RawClient> watching = new ArrayList<>();
         try (RawClient another = connect()) {
             for (int i = 0; i < EventStreams.STREAMS_MAX; i++) {
@@ -237,12 +237,13 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void whoDoesNotReadIsSentNoMoreAndTheOthersAre() throws IOException, InterruptedException {
+    void aSubscriberThatDoesNotReadIsDroppedAndOthersAreNot()
+            throws IOException, InterruptedException {
         var isAsked = new CountDownLatch(1);
         console =
                 new EchoingConsole() {
                     @Override
-                    public CompletionStage<String> moment() {
+                    public CompletionStage<String> clusterState() {
                         isAsked.countDown();
                         return CompletableFuture.completedStage("x".repeat(LARGE));
                     }

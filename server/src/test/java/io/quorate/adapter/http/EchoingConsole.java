@@ -8,24 +8,24 @@ import java.util.concurrent.CompletionStage;
 class EchoingConsole implements Console {
 
     @Override
-    public CompletionStage<String> moment() {
+    public CompletionStage<String> clusterState() {
         return CompletableFuture.completedStage("{\"now\":1}");
     }
 
     @Override
-    public CompletionStage<String> look(Question question) {
+    public CompletionStage<String> query(Query question) {
         return CompletableFuture.completedStage(
                 switch (question) {
-                    case Question.Keyspaces(var level) -> "keyspaces " + level;
-                    case Question.Keys(String keyspace, byte[] prefix, var level) ->
+                    case Query.Keyspaces(var level) -> "keyspaces " + level;
+                    case Query.Keys(String keyspace, byte[] prefix, var level) ->
                             "keys " + keyspace + "/" + text(prefix) + " " + level;
-                    case Question.History(String keyspace, byte[] key, var level) ->
+                    case Query.History(String keyspace, byte[] key, var level) ->
                             "history " + keyspace + "/" + text(key) + " " + level;
                 });
     }
 
     @Override
-    public boolean takesChanges() {
+    public boolean allowsChanges() {
         return true;
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.adapter.http.Probe.Answer;
+import io.quorate.adapter.http.HealthProbe.Result;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,15 +24,15 @@ import java.util.concurrent.CompletionStage;
 @Timeout(20)
 class HttpServerTest {
 
-    private static final CompletionStage<Answer> YES =
-            CompletableFuture.completedStage(new Answer.Yes());
+    private static final CompletionStage<Result> YES =
+            CompletableFuture.completedStage(new Result.Yes());
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final Duration SHORT = Duration.ofMillis(50);
 
     private final List<HttpServer> servers = new ArrayList<>();
-    private Probe live = () -> YES;
-    private Probe ready = () -> YES;
-    private Page metrics = () -> "up 1\n";
+    private HealthProbe live = () -> YES;
+    private HealthProbe ready = () -> YES;
+    private TextPage metrics = () -> "up 1\n";
     private HttpLimits limits = new HttpLimits(4, LONG, LONG);
 
     @AfterEach
@@ -92,7 +92,7 @@ class HttpServerTest {
 
     @Test
     void aNodeThatIsNotReadySaysWhyAndStillLives() throws IOException {
-        ready = () -> CompletableFuture.completedStage(new Answer.No("no leader is known"));
+        ready = () -> CompletableFuture.completedStage(new Result.No("no leader is known"));
         try (RawClient client = connect(open())) {
             RawClient.Response response = client.get("/readyz");
             assertEquals("HTTP/1.1 503 Service Unavailable", response.status());
@@ -115,12 +115,12 @@ class HttpServerTest {
 
     @Test
     void aLateAnswerIsNotGivenToTheNextRequest() throws IOException {
-        var late = new CompletableFuture<Answer>();
+        var late = new CompletableFuture<Result>();
         ready = () -> late;
         limits = new HttpLimits(4, SHORT, LONG);
         try (RawClient client = connect(open())) {
             assertEquals("no answer in time\n", client.get("/readyz").body());
-            late.complete(new Answer.No("too late"));
+            late.complete(new Result.No("too late"));
             assertEquals("up 1\n", client.get("/metrics").body());
             assertEquals("ok\n", client.get("/livez").body());
         }
@@ -144,14 +144,14 @@ class HttpServerTest {
 
     @Test
     void pipelinedRequestsAreAnsweredInOrder() throws IOException {
-        var slow = new CompletableFuture<Answer>();
+        var slow = new CompletableFuture<Result>();
         ready = () -> slow;
         try (RawClient client = connect(open())) {
             client.send(
                     RawClient.request("/readyz")
                             + RawClient.request("/livez")
                             + RawClient.request("/metrics"));
-            slow.complete(new Answer.No("slow"));
+            slow.complete(new Result.No("slow"));
             assertEquals("slow\n", client.receive(false).body());
             assertEquals("ok\n", client.receive(false).body());
             assertEquals("up 1\n", client.receive(false).body());
@@ -256,7 +256,7 @@ class HttpServerTest {
         InetSocketAddress taken = open().address();
         var refused =
                 assertThrows(
-                        CannotListen.class,
+                        HttpBindException.class,
                         () -> HttpServer.open(taken, pages(), HttpLimits.of(4)));
         String why = refused.getMessage();
         assertTrue(why.contains("127.0.0.1:" + taken.getPort()), why);
@@ -275,7 +275,7 @@ class HttpServerTest {
                 live, ready, ready, metrics, new EchoingConsole(), List.of("h"));
     }
 
-    private HttpServer open() throws CannotListen {
+    private HttpServer open() throws HttpBindException {
         var server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -9,34 +9,34 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Durability;
-import io.quorate.replica.Failure;
-import io.quorate.replica.Limits;
-import io.quorate.replica.Observer;
-import io.quorate.replica.Outbox;
-import io.quorate.replica.Rates;
-import io.quorate.replica.ReadAnswer;
+import io.quorate.replica.NodeQuotas;
 import io.quorate.replica.Replica;
+import io.quorate.replica.ReplicaLimits;
 import io.quorate.replica.ReplicaPorts;
-import io.quorate.replica.Standing;
-import io.quorate.replica.StateWork;
-import io.quorate.replica.snapshot.MemoryStates;
-import io.quorate.replica.snapshot.ShelfSteps;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.storage.ManualTaskRunner;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateWorker;
+import io.quorate.replica.watch.ManualWatchPorts;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
-import io.quorate.replica.watch.WatchSteps;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Pitfall 64: nothing may continue in a process whose core has failed. */
 class NodeLoopTest {
 
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final int REQUESTS_MAX = 10;
 
     private final EventLoop loop = new DefaultEventLoop();
@@ -79,7 +79,7 @@ class NodeLoopTest {
         }
 
         @Override
-        public Bearings bearings() {
+        public EngineView view() {
             return status();
         }
 
@@ -112,7 +112,7 @@ class NodeLoopTest {
     }
 
     /** Nothing gets as far as these. */
-    private static final class Unreached implements Durability, Outbox, Observer {
+    private static final class Unreached implements JournalPort, Outbox, ReplicaObserver {
         @Override
         public void persist(GroupId group, Effect.Persist persist) {}
 
@@ -147,43 +147,43 @@ class NodeLoopTest {
     }
 
     @Test
-    void whateverATurnThrowsIsToldOnceAndIsTheLastTurn() throws Exception {
+    void anExceptionInATurnIsReportedOnceAndStopsTheLoop() throws Exception {
         var error = new OutOfMemoryError("as it were");
         BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
         var node = new NodeLoop(loop, 10, _ -> {}, fatal::add);
         drive(new Broken(error), node);
-        node.post(GroupId.FIRST, new Arrival.Tick());
-        assertSame(error, fatal.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        node.post(GroupId.FIRST, new ReplicaInput.Tick());
+        assertSame(error, fatal.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
 
-        for (int i = 0; i < 10; i++) node.post(GroupId.FIRST, new Arrival.Tick());
-        loop.submit(() -> {}).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        loop.submit(() -> {}).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        for (int i = 0; i < 10; i++) node.post(GroupId.FIRST, new ReplicaInput.Tick());
+        loop.submit(() -> {}).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        loop.submit(() -> {}).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertEquals(1, steps.get());
         assertEquals(0, fatal.size());
     }
 
     private static Replica drive(Engine engine, NodeLoop node) throws IOException {
         Replica replica = replica(engine, node);
-        node.run(() -> node.residents().moveIn(GroupId.FIRST, replica));
+        node.run(() -> node.scheduler().register(GroupId.FIRST, replica));
         node.start(_ -> {});
         return replica;
     }
 
     private static Replica replica(Engine engine, NodeLoop node) throws IOException {
         var states = new MemoryStates(1);
-        StateShelf shelf = StateShelf.open(states, states);
-        var work = new StateWork(shelf, new ShelfSteps(), node::postAll);
+        StateDirectories shelf = StateDirectories.open(states, states);
+        var work = new StateWorker(shelf, new ManualTaskRunner(), node::postAll);
         var unreached = new Unreached();
         var state = new KeyValueMachine(shelf.live());
-        var watches = new WatchHub(state, new WatchSteps(), WatchLimits.defaults());
+        var watches = new WatchHub(state, new ManualWatchPorts(), WatchLimits.defaults());
         return new Replica(
                 new NodeId("n1"),
                 GroupId.FIRST,
                 engine,
                 state,
                 new ReplicaPorts(unreached, unreached, work, work, work, work, unreached, watches),
-                Limits.defaults(),
-                Rates.of(Limits.defaults()));
+                ReplicaLimits.defaults(),
+                NodeQuotas.of(ReplicaLimits.defaults()));
     }
 
     /** A page that was read, a snapshot that was taken: whoever wanted it is gone. */
@@ -192,32 +192,32 @@ class NodeLoopTest {
         BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
         var node = new NodeLoop(loop, 10, _ -> {}, fatal::add);
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
-        node.post(GroupId.FIRST, new Arrival.Stop());
+        node.post(GroupId.FIRST, new ReplicaInput.Stop());
         assertEquals(0, fatal.size());
     }
 
     /** Eventual reads are served in their turn. The engine never confirms linearizable ones. */
-    private final class Reads implements ReadAnswer {
+    private final class Reads implements ReadCallback {
         private final AtomicInteger served = new AtomicInteger();
         private final List<Failure> failures = new ArrayList<>();
 
         void post(int count, NodeLoop node) throws Exception {
-            post(count, Arrival.Level.EVENTUAL, node);
+            post(count, ReplicaInput.ReadLevel.EVENTUAL, node);
         }
 
-        void post(int count, Arrival.Level level, NodeLoop node) throws Exception {
+        void post(int count, ReplicaInput.ReadLevel level, NodeLoop node) throws Exception {
             loop.submit(
                             () -> {
                                 for (int i = 0; i < count; i++) {
-                                    node.post(GroupId.FIRST, new Arrival.Read(level, this));
+                                    node.post(GroupId.FIRST, new ReplicaInput.Read(level, this));
                                 }
                             })
-                    .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            loop.submit(() -> {}).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            loop.submit(() -> {}).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
 
         @Override
-        public void serve(KeyValueMachine state, Standing standing) {
+        public void serve(KeyValueMachine state, ReplicaPosition standing) {
             served.incrementAndGet();
         }
 
@@ -234,7 +234,7 @@ class NodeLoopTest {
     }
 
     @Test
-    void soManyRequestsWaitForATurnAndNoMoreAndThenThereIsRoomAgain() throws Exception {
+    void overloadRefusesRequestsUntilTheQueueDrains() throws Exception {
         NodeLoop node = idleNode();
         var reads = new Reads();
         for (int turn = 1; turn <= 3; turn++) {
@@ -251,7 +251,7 @@ class NodeLoopTest {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
         drive(new Counting(), node);
         var reads = new Reads();
-        reads.post(REQUESTS_MAX - 1, Arrival.Level.LINEARIZABLE, node);
+        reads.post(REQUESTS_MAX - 1, ReplicaInput.ReadLevel.LINEARIZABLE, node);
         reads.post(3, node);
         assertEquals(1, reads.served.get());
         assertEquals(2, node.refused());
@@ -262,12 +262,12 @@ class NodeLoopTest {
         NodeLoop node = idleNode();
         var reads = new Reads();
         var lost = new Failure.DiskLost(new NodeId("n2"));
-        loop.submit(() -> node.residents().refuseAll(Optional.of(lost)))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        loop.submit(() -> node.scheduler().refuseAll(Optional.of(lost)))
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         reads.post(1, node);
         assertEquals(List.of(lost), reads.failures);
-        loop.submit(() -> node.residents().refuseAll(Optional.empty()))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        loop.submit(() -> node.scheduler().refuseAll(Optional.empty()))
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         reads.post(1, node);
         assertEquals(1, reads.served.get());
     }
@@ -277,23 +277,25 @@ class NodeLoopTest {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken), () -> 0);
         drive(new Counting(), node);
         var accepted = new Reads();
-        accepted.post(1, Arrival.Level.LINEARIZABLE, node);
+        accepted.post(1, ReplicaInput.ReadLevel.LINEARIZABLE, node);
         var stopped = CompletableFuture.runAsync(() -> node.stop(Duration.ofHours(1)));
         var later = new Reads();
         while (later.failures.isEmpty() && !stopped.isDone()) later.post(1, node);
         assertEquals(List.of(new Failure.ShuttingDown()), later.failures);
         assertEquals(List.of(), accepted.failures);
 
-        node.post(GroupId.FIRST, new Arrival.Stop()); // This engine ends the read in no other way.
-        stopped.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        node.post(
+                GroupId.FIRST,
+                new ReplicaInput.Stop()); // This engine ends the read in no other way.
+        stopped.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Probes and metrics ask from threads of their own. */
     @Test
-    void ticksComeUnaskedAndOtherThreadsSeeTheirEffect() throws Exception {
+    void ticksRunByThemselvesAndOtherThreadsSeeTheirEffect() throws Exception {
         var node = new NodeLoop(loop, REQUESTS_MAX, _ -> {}, broken -> fail(broken));
-        var status = new Glimpse<>(loop, drive(new Counting(), node)::status);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS / 2);
+        var status = new LoopValue<>(loop, drive(new Counting(), node)::status);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS / 2);
         while (status.get().engine().round() < 6) assertTrue(System.nanoTime() < deadline);
     }
 }

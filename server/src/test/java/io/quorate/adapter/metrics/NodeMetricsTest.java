@@ -9,8 +9,8 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.ReplicaStatus;
-import io.quorate.replica.Underway;
+import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
 import io.quorate.replica.snapshot.SnapshotProgress;
 
@@ -30,7 +30,7 @@ class NodeMetricsTest {
     private static final NodeId N2 = new NodeId("n2");
     private static final NodeId N3 = new NodeId("n3");
 
-    private final AtomicReference<NodeReading> now = new AtomicReference<>();
+    private final AtomicReference<NodeSample> now = new AtomicReference<>();
     private DigestMetrics.OfGroup digests;
     private NodeMetrics metrics;
 
@@ -48,7 +48,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aFollowerWithoutLeaderReadsSo() {
+    void aFollowerWithoutLeaderIsReported() {
         assertEquals(0, read("quorate_server_is_leader"));
         assertEquals(0, read("quorate_server_has_leader"));
         assertEquals(3, read("quorate_server_term"));
@@ -56,7 +56,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aScrapeShowsTheReadingOfItsMoment() {
+    void aScrapeShowsTheCurrentSample() {
         now.set(leader());
         assertEquals(1, read("quorate_server_is_leader"));
         assertEquals(1, read("quorate_server_has_leader"));
@@ -93,7 +93,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void snapshotsOnTheirWayAreShares() {
+    void snapshotProgressIsARatio() {
         assertEquals(Double.NaN, read("quorate_snapshot_send_progress_ratio{peer=\"n3\"}"));
         assertEquals(Double.NaN, read("quorate_snapshot_receive_progress_ratio"));
         now.set(leader());
@@ -143,7 +143,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aLagIsToldInBytesAndSecondsToo() {
+    void lagIsReportedInBytesAndSecondsToo() {
         metrics.disk().walWrote(500, 10_000, 90_000);
         now.set(leader());
         metrics.turnTook(1);
@@ -158,8 +158,8 @@ class NodeMetricsTest {
         metrics.calls().handled("quorate.v1.Kv", "Get", "OK", 1_000_000);
         metrics.calls().handled("quorate.v1.Kv", "Get", "UNAVAILABLE", 1_000_000);
         metrics.calls().handled("quorate.v1.Watch", "Watch", "CANCELLED");
-        metrics.calls().objected("KEYSPACE_FULL");
-        metrics.calls().objected("KEYSPACE_FULL");
+        metrics.calls().commandRejected("KEYSPACE_FULL");
+        metrics.calls().commandRejected("KEYSPACE_FULL");
         metrics.calls().pipelinedReads(3, 150_000);
         metrics.calls().pipelinedWrites(2, 1_000_000);
         String get = "grpc_method=\"Get\",grpc_service=\"quorate.v1.Kv\"";
@@ -188,9 +188,9 @@ class NodeMetricsTest {
     @Test
     void repairsAreCounted() {
         metrics.repairs().holeFound();
-        metrics.repairs().mended();
-        metrics.repairs().fileDamaged();
-        digests.condemned();
+        metrics.repairs().repaired();
+        metrics.repairs().fileCorrupt();
+        digests.quarantined();
         assertEquals(1, read("quorate_state_unsound"));
         digests.replaced();
         assertEquals(0, read("quorate_state_unsound"));
@@ -202,10 +202,10 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aJournalWithoutRoomShows() {
+    void aFullJournalDiskIsReported() {
         metrics.disk().full();
         assertEquals(1, read("quorate_disk_wal_full"));
-        metrics.disk().roomReturned();
+        metrics.disk().spaceFreed();
         assertEquals(0, read("quorate_disk_wal_full"));
     }
 
@@ -251,7 +251,7 @@ class NodeMetricsTest {
 
     /** A sample of the node also queries the file system, which may be slow. */
     @Test
-    void aTurnDoesNotAskHowTheNodeStands() {
+    void aTurnDoesNotSampleTheNode() {
         try (var ofTurns = new NodeMetrics(N1, "0.1.0")) {
             ofTurns.watch(
                     List.of(N1),
@@ -277,23 +277,23 @@ class NodeMetricsTest {
     }
 
     private double read(String series) {
-        return Readings.value(metrics.scrape(), series);
+        return MetricSamples.value(metrics.scrape(), series);
     }
 
-    private NodeReading follower() {
+    private NodeSample follower() {
         var engine =
                 new EngineStatus(
                         Role.FOLLOWER, 3, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
-        var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, Underway.NOTHING);
+        var replica = new ReplicaStatus(engine, 0, 0, 0, HistoryStatus.WHOLE, InFlightStats.NONE);
         return reading(replica);
     }
 
-    private NodeReading leader() {
+    private NodeSample leader() {
         var matched = new TreeMap<>(Map.of(N2, 100L, N3, 60L));
         var engine =
                 new EngineStatus(Role.LEADER, 7, Optional.of(N1), 90, 100, matched, Members.NONE);
         var underway =
-                new Underway(
+                new InFlightStats(
                         3,
                         2,
                         17,
@@ -307,8 +307,8 @@ class NodeMetricsTest {
         return reading(replica);
     }
 
-    private NodeReading reading(ReplicaStatus replica) {
-        var first = new GroupReading(GroupId.FIRST, "", replica, 0, digests);
-        return Readings.of(List.of(first), List.of());
+    private NodeSample reading(ReplicaStatus replica) {
+        var first = new GroupSample(GroupId.FIRST, "", replica, 0, digests);
+        return MetricSamples.of(List.of(first), List.of());
     }
 }

@@ -1,5 +1,5 @@
 package io.quorate.adapter.offender;
 
-import io.quorate.boot.KvdConfig;
+import io.quorate.boot.config.KvdConfig;
 
 public record SeesBoot(KvdConfig config) {}

@@ -8,8 +8,8 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.LatestCache;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.core.store.ColumnFamily;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -54,7 +54,8 @@ final class ApplyBenchmark {
             var benchmark = new ApplyBenchmark(store, cacheBytes);
             benchmark.round("create", KEYS, true);
             for (int i = 1; i < ROUNDS; i++) benchmark.round("overwrite", puts, false);
-            for (Family family : Family.values()) System.out.println(store.describe(family));
+            for (ColumnFamily family : ColumnFamily.values())
+                System.out.println(store.describe(family));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 
 import org.junit.jupiter.api.Test;
@@ -30,21 +30,21 @@ final class AtomicFlushTest {
 
     /** Closing flushes nothing, like a crash. */
     @Test
-    void afterACrashAllFamiliesAreOfOneMoment() throws CannotOpen {
+    void afterACrashAllFamiliesAreOfOneMoment() throws StoreOpenException {
         try (RocksStore store = RocksStore.open(directory, SMALL)) {
             StoreBatch batch = store.batch();
             for (int i = 1; i <= ROWS; i++) {
                 batch.clear();
-                batch.put(Family.CHANGES, number(i), Bytes.wrap(new byte[ROW_BYTES]));
-                batch.put(Family.META, LAST, number(i));
+                batch.put(ColumnFamily.CHANGES, number(i), Bytes.wrap(new byte[ROW_BYTES]));
+                batch.put(ColumnFamily.META, LAST, number(i));
                 while (!store.write(batch)) Thread.onSpinWait();
             }
         }
         try (RocksStore store = RocksStore.open(directory, SMALL)) {
             int rows = 0;
-            while (store.get(Family.CHANGES, number(rows + 1)).isPresent()) rows++;
+            while (store.get(ColumnFamily.CHANGES, number(rows + 1)).isPresent()) rows++;
             assertTrue(rows > 0, "nothing was flushed");
-            assertEquals(Optional.of(number(rows)), store.get(Family.META, LAST));
+            assertEquals(Optional.of(number(rows)), store.get(ColumnFamily.META, LAST));
         }
     }
 }

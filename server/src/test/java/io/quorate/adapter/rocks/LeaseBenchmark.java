@@ -7,7 +7,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.LatestCache;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.store.Store;
 
 import java.lang.management.ManagementFactory;
@@ -35,7 +35,7 @@ final class LeaseBenchmark {
         state = new KeyValueMachine(store, LatestCache.BYTES_DEFAULT);
     }
 
-    public static void main(String[] args) throws CannotOpen {
+    public static void main(String[] args) throws StoreOpenException {
         try (var store = RocksStore.open(Path.of(args[0]))) {
             var benchmark = new LeaseBenchmark(store);
             for (int round = 0; round < ROUNDS; round++) {
@@ -56,7 +56,7 @@ final class LeaseBenchmark {
         var random = new SplittableRandom(1);
         for (int done = 0; done < KEYS; done += PUTS_A_BATCH) {
             List<Command> batch = new ArrayList<>();
-            batch.add(new Command.EndDue(state.time() + SECOND * PUTS_A_BATCH / 10_000));
+            batch.add(new Command.ExpireLeases(state.time() + SECOND * PUTS_A_BATCH / 10_000));
             for (int i = 0; i < PUTS_A_BATCH; i++) {
                 Bytes key = Bytes.utf8("k" + keys++);
                 long life = ttlNanos + random.nextLong(ttlNanos - SECOND + 1);
@@ -68,7 +68,7 @@ final class LeaseBenchmark {
 
     private void endAll() {
         long later = state.time() + 100 * SECOND;
-        while (state.nextDeadline().isPresent()) apply(List.of(new Command.EndDue(later)));
+        while (state.nextDeadline().isPresent()) apply(List.of(new Command.ExpireLeases(later)));
     }
 
     private void apply(List<Command> commands) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
@@ -36,9 +36,8 @@ class RocksBudgetTest {
         stores.forEach(RocksStore::close);
     }
 
-    private RocksStore open() throws CannotOpen {
-        stores.add(
-                RocksOpening.open(root.resolve("s" + stores.size()), budget, StoreListener.NOBODY));
+    private RocksStore open() throws StoreOpenException {
+        stores.add(RocksOpener.open(root.resolve("s" + stores.size()), budget, StoreListener.NONE));
         return stores.getLast();
     }
 
@@ -46,7 +45,7 @@ class RocksBudgetTest {
         return Bytes.utf8("key " + (1_000 + number));
     }
 
-    private static void put(Store store, Family family, int key, int bytes) {
+    private static void put(Store store, ColumnFamily family, int key, int bytes) {
         StoreBatch batch = store.batch();
         batch.put(family, key(key), Bytes.wrap(new byte[bytes]));
         assertTrue(store.writeAndClear(batch));
@@ -56,40 +55,40 @@ class RocksBudgetTest {
     void aQuietStoreTakesLittleOfTheOneCache() throws Exception {
         RocksStore first = open();
         RocksStore quiet = open();
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             for (int key = 0; key < 30; key++) put(quiet, family, key, 100);
         }
-        assertTrue(RocksFigures.of(first).orElseThrow().cacheBytes() < 300_000);
-        put(quiet, Family.LATEST, 0, 1_000_000);
-        assertTrue(RocksFigures.of(first).orElseThrow().cacheBytes() > 1_000_000);
+        assertTrue(RocksStats.of(first).orElseThrow().cacheBytes() < 300_000);
+        put(quiet, ColumnFamily.LATEST, 0, 1_000_000);
+        assertTrue(RocksStats.of(first).orElseThrow().cacheBytes() > 1_000_000);
     }
 
     @Test
     void theFullestStoreIsFlushedAndNotTheOneThatWrites() throws Exception {
         RocksStore resting = open();
-        for (Family family : Family.values()) put(resting, family, 0, 1_400_000);
-        assertTrue(resting.fillingBytes() > 5_000_000);
+        for (ColumnFamily family : ColumnFamily.values()) put(resting, family, 0, 1_400_000);
+        assertTrue(resting.activeMemtableBytes() > 5_000_000);
         RocksStore busy = open();
-        for (int key = 0; key < 10; key++) put(busy, Family.LATEST, key, 100_000);
-        assertTrue(resting.fillingBytes() < 100_000);
-        assertTrue(busy.fillingBytes() > 1_000_000);
+        for (int key = 0; key < 10; key++) put(busy, ColumnFamily.LATEST, key, 100_000);
+        assertTrue(resting.activeMemtableBytes() < 100_000);
+        assertTrue(busy.activeMemtableBytes() > 1_000_000);
     }
 
     @Test
     void storesWithTooManyFilesGetTheirPartOfTheDescriptors() throws Exception {
-        var files = new OpenFiles(FILES);
+        var files = new OpenFileLimits(FILES);
         RocksStore large = open();
         files.opened(large, root.resolve("s0"), FILES);
         files.opened(open(), root.resolve("s1"), FILES);
-        files.divide();
+        files.rebalance();
         assertEquals(FILES, limitOf("s0"));
         fill("s0", 150);
         fill("s1", 50);
         files.count();
-        files.divide();
+        files.rebalance();
         assertEquals(List.of(75, 25), List.of(limitOf("s0"), limitOf("s1")));
         files.closed(large);
-        files.divide();
+        files.rebalance();
         assertEquals(FILES, limitOf("s1"));
     }
 

@@ -11,8 +11,8 @@ import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.RangeCursor;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

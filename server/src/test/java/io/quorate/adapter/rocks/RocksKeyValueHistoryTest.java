@@ -44,7 +44,7 @@ class RocksKeyValueHistoryTest {
     private Store open() {
         try {
             return RocksStore.open(parent.resolve("store-" + opened));
-        } catch (CannotOpen failure) {
+        } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }
     }

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
@@ -38,7 +38,7 @@ public final class RocksStalls {
 
     private static void change(RocksStore store, MutableColumnFamilyOptions options) {
         try {
-            store.change(Family.META, options);
+            store.setOptions(ColumnFamily.META, options);
         } catch (RocksDBException failure) {
             throw new InvariantViolation("the options cannot be changed", failure);
         }

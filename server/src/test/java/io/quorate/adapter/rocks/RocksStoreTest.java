@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Rows;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreContract;
@@ -27,7 +27,7 @@ class RocksStoreTest extends StoreContract {
     protected Store open() {
         try {
             return RocksStore.open(directory);
-        } catch (CannotOpen failure) {
+        } catch (StoreOpenException failure) {
             throw new UncheckedIOException(failure);
         }
     }
@@ -51,29 +51,29 @@ class RocksStoreTest extends StoreContract {
 
     @Test
     void saysThatAnotherHasItOpen() {
-        assertEquals(CannotOpen.Reason.LOCKED, whyNot());
+        assertEquals(StoreOpenException.Reason.LOCKED, whyNot());
     }
 
     @Test
     void saysThatItIsNewer() {
         StoreBatch batch = store.batch();
-        batch.put(Family.META, Rows.FORMAT_KEY, Rows.format(Rows.FORMAT + 1));
+        batch.put(ColumnFamily.META, RowLayout.FORMAT_KEY, RowLayout.format(RowLayout.FORMAT + 1));
         store.write(batch);
         store.flush();
         store.close();
-        assertEquals(CannotOpen.Reason.NEWER, whyNot());
+        assertEquals(StoreOpenException.Reason.NEWER, whyNot());
     }
 
     @Test
     void saysThatItIsCorruptWithoutItsCurrentFile() throws IOException {
         store.close();
         Files.delete(directory.resolve("CURRENT"));
-        assertEquals(CannotOpen.Reason.CORRUPT, whyNot());
+        assertEquals(StoreOpenException.Reason.CORRUPT, whyNot());
     }
 
     @Test
     void saysThatItIsCorruptWithoutOneOfItsTables() throws IOException {
-        put(Family.LATEST, "a", "1");
+        put(ColumnFamily.LATEST, "a", "1");
         store.flush();
         store.close();
         try (var files = Files.list(directory)) {
@@ -81,7 +81,7 @@ class RocksStoreTest extends StoreContract {
                 Files.delete(file);
             }
         }
-        assertEquals(CannotOpen.Reason.CORRUPT, whyNot());
+        assertEquals(StoreOpenException.Reason.CORRUPT, whyNot());
     }
 
     @Test
@@ -89,10 +89,10 @@ class RocksStoreTest extends StoreContract {
         store.close();
         Path file = Files.write(directory.resolve("file"), Bytes.utf8("x").toArray());
         directory = file;
-        assertEquals(CannotOpen.Reason.NOT_ACCESSIBLE, whyNot());
+        assertEquals(StoreOpenException.Reason.NOT_ACCESSIBLE, whyNot());
     }
 
-    private CannotOpen.Reason whyNot() {
-        return assertThrows(CannotOpen.class, () -> RocksStore.open(directory)).reason();
+    private StoreOpenException.Reason whyNot() {
+        return assertThrows(StoreOpenException.class, () -> RocksStore.open(directory)).reason();
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.Family;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 
 import org.junit.jupiter.api.Test;
@@ -52,8 +52,8 @@ class WriteThrottleTest {
     void aWriterThatTriesAllTheTimeGetsThroughASlowedStore(@TempDir Path directory)
             throws Exception {
         try (var store = RocksStore.open(directory)) {
-            store.change(
-                    Family.META,
+            store.setOptions(
+                    ColumnFamily.META,
                     MutableColumnFamilyOptions.builder()
                             .setLevel0FileNumCompactionTrigger(1000)
                             .setLevel0SlowdownWritesTrigger(1)
@@ -62,7 +62,8 @@ class WriteThrottleTest {
             long refusals = 0;
             for (int i = 0; i < 40; i++) {
                 StoreBatch batch = store.batch();
-                batch.put(Family.LATEST, Bytes.utf8("k" + i), Bytes.wrap(new byte[128 << 10]));
+                batch.put(
+                        ColumnFamily.LATEST, Bytes.utf8("k" + i), Bytes.wrap(new byte[128 << 10]));
                 while (!store.write(batch)) refusals++;
             }
             assertTrue(refusals > 0, "the store was slowed down");

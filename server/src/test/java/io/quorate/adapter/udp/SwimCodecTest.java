@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.quorate.core.NodeId;
-import io.quorate.core.swim.News;
+import io.quorate.core.swim.MemberUpdate;
 import io.quorate.core.swim.Probe;
 import io.quorate.core.swim.Swim;
 import io.quorate.core.swim.SwimEffect;
 import io.quorate.core.swim.SwimInput;
 import io.quorate.core.swim.SwimMessage;
-import io.quorate.core.swim.Way;
+import io.quorate.core.swim.SwimTransport;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +34,7 @@ final class SwimCodecTest {
                     B,
                     SwimMessage.Kind.PING,
                     new Probe(A, B, 7),
-                    List.of(new News(B, 2, List.of(A))));
+                    List.of(new MemberUpdate(B, 2, List.of(A))));
 
     @Test
     void theFormatStays() {
@@ -51,7 +51,7 @@ final class SwimCodecTest {
     }
 
     @Test
-    void aCutOrDamagedMessageIsDropped() {
+    void aTruncatedOrCorruptMessageIsDropped() {
         for (int i = 0; i < CODEC.encode(PING).limit(); i++) {
             ByteBuffer bytes = CODEC.encode(PING);
             assertEquals(Optional.empty(), CODEC.decode(bytes.slice(0, i)));
@@ -72,13 +72,13 @@ final class SwimCodecTest {
                         CODEC.decode(bytes.putInt(0, (int) crc.getValue()).rewind());
                 if (read.isEmpty()) continue;
                 assertEquals(bytes.rewind(), CODEC.encode(read.get()));
-                swim.step(0, new SwimInput.Received(read.get(), Way.DATAGRAM));
+                swim.step(0, new SwimInput.Received(read.get(), SwimTransport.DATAGRAM));
             }
         }
     }
 
     @Test
-    void aMessageFitsHoweverLongTheIdsAndHoweverMuchTheNews() {
+    void aMessageFitsWithTheLongestIdsAndAnyNumberOfUpdates() {
         for (int length = 3; length <= NodeId.CHARACTERS_MAX; length++) {
             String format = "%0" + length + "d";
             List<NodeId> ids =
@@ -91,11 +91,12 @@ final class SwimCodecTest {
                             ids.getFirst(),
                             SwimMessage.Kind.PING,
                             new Probe(ids.get(1), ids.get(2), 1),
-                            ids.stream().map(id -> new News(id, 1, ids)).toList());
+                            ids.stream().map(id -> new MemberUpdate(id, 1, ids)).toList());
             var sent =
                     (SwimEffect.Send)
-                            swim.step(0, new SwimInput.Received(ping, Way.LINK)).getLast();
-            assertTrue(sent.message().news().size() > 3);
+                            swim.step(0, new SwimInput.Received(ping, SwimTransport.LINK))
+                                    .getLast();
+            assertTrue(sent.message().updates().size() > 3);
             assertEquals(Optional.of(sent.message()), CODEC.decode(CODEC.encode(sent.message())));
         }
     }

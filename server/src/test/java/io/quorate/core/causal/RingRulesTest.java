@@ -24,7 +24,7 @@ class RingRulesTest {
     private static final RingChange FOLLOW = new RingChange.Follow();
 
     private final Ring ring =
-            Ring.found(
+            Ring.create(
                     new RingSettings(2, 1, 2, RingSettings.Conflict.SIBLINGS),
                     Bytes.utf8("0123456789abcdef"),
                     nodes(1, 2),
@@ -39,15 +39,15 @@ class RingRulesTest {
         Ring shrunk = ring.after(FOLLOW, nodes(1), Zones.NONE);
         assertEquals("edition 2: n1 FULL, n2 LEAVING", shrunk.toString());
         Ring left = shrunk.after(new RingChange.Left(1), nodes(1), Zones.NONE);
-        assertTrue(left.hasFollowed(nodes(1)));
-        assertFalse(left.hasFollowed(nodes(1, 3)));
+        assertTrue(left.matchesVoters(nodes(1)));
+        assertFalse(left.matchesVoters(nodes(1, 3)));
         assertEquals(
                 "edition 4: n1 FULL, n3 NEW",
                 left.after(FOLLOW, nodes(1, 3), Zones.NONE).toString());
     }
 
     @Test
-    void lateAndSenselessChangesHaveNoEffect() {
+    void lateAndInvalidChangesHaveNoEffect() {
         for (RingChange change :
                 List.of(
                         FOLLOW,
@@ -71,11 +71,11 @@ class RingRulesTest {
     }
 
     @Test
-    void theSealIsTheHmacOfThePlatform() throws Exception {
+    void theSignatureEqualsTheJdksHmac() throws Exception {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(ring.secret().toArray(), "HmacSHA256"));
         assertEquals(
                 Bytes.wrap(mac.doFinal(new byte[] {1, 'k', 0}), 0, 16),
-                new Seal(ring).close(Bytes.utf8("k"), Dots.NONE).slice(1, 17));
+                new ContextSigner(ring).sign(Bytes.utf8("k"), DotSet.NONE).slice(1, 17));
     }
 }

@@ -43,16 +43,16 @@ class CommandCodecTest {
                                             new DigestReport(
                                                     new NodeId("n1"),
                                                     DigestReport.Weight.VOTER,
-                                                    new DigestReport.Said.Comes(
+                                                    new DigestReport.Result.Computed(
                                                             300, new Digest(-1, 1))),
                                             new DigestReport(
                                                     new NodeId("n2"),
                                                     DigestReport.Weight.LEARNER,
-                                                    new DigestReport.Said.Damaged()),
+                                                    new DigestReport.Result.Corrupt()),
                                             new DigestReport(
                                                     new NodeId("n3"),
                                                     DigestReport.Weight.VOTER,
-                                                    new DigestReport.Said.Silent())))),
+                                                    new DigestReport.Result.Missing())))),
                     new Command.CompareDigests(
                             new DigestReports(
                                     10,
@@ -60,9 +60,10 @@ class CommandCodecTest {
                                             new DigestReport(
                                                     new NodeId("n1"),
                                                     DigestReport.Weight.VOTER,
-                                                    new DigestReport.Said.Damaged(
+                                                    new DigestReport.Result.Corrupt(
                                                             Optional.of(
-                                                                    new DigestReport.Said.Comes(
+                                                                    new DigestReport.Result
+                                                                            .Computed(
                                                                             300,
                                                                             new Digest(
                                                                                     -1, 1)))))))),
@@ -70,8 +71,8 @@ class CommandCodecTest {
                     new Command.Clock(Long.MAX_VALUE),
                     new Command.RegisterClient(60_000_000_000L, Command.Order.BY_SEQUENCE),
                     new Command.RegisterClient(1, Command.Order.ANY),
-                    new Command.KeepClient(7),
-                    new Command.ForgetClient(Long.MAX_VALUE),
+                    new Command.KeepAliveClient(7),
+                    new Command.UnregisterClient(Long.MAX_VALUE),
                     new Command.Put(1, Bytes.utf8("k"), Bytes.EMPTY, 77, Previous.WANTED),
                     new Command.Fenced(
                             new Fence(1, Bytes.utf8("lock"), 1L << 40),
@@ -102,8 +103,8 @@ class CommandCodecTest {
                                                     Long.MAX_VALUE,
                                                     Previous.LEFT_OUT)))),
                     new Command.GrantLease(0, 1),
-                    new Command.KeepLease(5),
-                    new Command.LookAtLease(5),
+                    new Command.KeepAliveLease(5),
+                    new Command.LeaseTimeToLive(5),
                     new Command.RevokeLease(Long.MAX_VALUE - 1),
                     new Command.Compact(1),
                     new Command.Compact(Long.MAX_VALUE),
@@ -123,7 +124,7 @@ class CommandCodecTest {
                             OptionalLong.of(0)),
                     new Command.DeleteKeyspace(Integer.MAX_VALUE),
                     new Command.RaiseVersion(2),
-                    new Command.EndDue(Long.MAX_VALUE),
+                    new Command.ExpireLeases(Long.MAX_VALUE),
                     new Command.Once(
                             9,
                             1_000,
@@ -145,7 +146,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void givesBackWhatWasEncoded() {
+    void decodesWhatWasEncoded() {
         for (Command command : COMMANDS) {
             Bytes encoded = CommandCodec.encode(command);
             assertEquals(command, CommandCodec.decode(encoded));
@@ -153,7 +154,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void givesBackAnyCommand() {
+    void roundTripsAnyCommand() {
         var commands = new RandomCommands(new SplittableRandom(7), () -> 1L << 40);
         for (int i = 0; i < 2_000; i++) {
             Command command = commands.any(i % 4);
@@ -225,7 +226,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void refusesBytesTooMany() {
+    void refusesTrailingBytes() {
         for (Command command : COMMANDS) {
             byte[] encoded = CommandCodec.encode(command).toArray();
             refuses(Bytes.wrap(Arrays.copyOf(encoded, encoded.length + 1)));
@@ -233,7 +234,8 @@ class CommandCodecTest {
     }
 
     /**
-     * The first three bytes say format, kind and flags; a node must not skip what it does not know. Bytes that are not refused are the canonical form of another command.
+     * The first three bytes say format, kind and flags; a node must not skip what it does not know.
+     * Bytes that are not refused are the canonical form of another command.
      */
     @Test
     void refusesEveryUnknownFormatKindAndFlag() {
@@ -258,8 +260,8 @@ class CommandCodecTest {
     private static void readsAsWithoutTheFlagOfNewRules(byte[] command) {
         byte[] without = command.clone();
         without[2] &= 127;
-        assertEquals(Rules.OF_VERSION_2, CommandCodec.rules(Bytes.wrap(command)));
-        assertEquals(Rules.OF_VERSION_1, CommandCodec.rules(Bytes.wrap(without)));
+        assertEquals(ApplyRules.OF_VERSION_2, CommandCodec.rules(Bytes.wrap(command)));
+        assertEquals(ApplyRules.OF_VERSION_1, CommandCodec.rules(Bytes.wrap(without)));
         assertEquals(read(without), read(command));
     }
 
@@ -286,7 +288,7 @@ class CommandCodecTest {
 
     /** Whatever the bytes are: a command, which encodes to these very bytes, or a violation. */
     @Test
-    void readsAnyBytesInOneWayOrNot() {
+    void acceptsOnlyCanonicalEncodings() {
         var random = new SplittableRandom(4);
         int read = 0;
         for (int i = 0; i < 100_000; i++) {

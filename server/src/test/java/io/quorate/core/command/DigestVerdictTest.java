@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestReport.Weight;
 
 import org.junit.jupiter.api.Test;
@@ -16,13 +16,15 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Each letter is a member: a and b report that digest, x reports corruption, and - does not report. */
+/**
+ * Each letter is a member: a and b report that digest, x reports corruption, and - does not report.
+ */
 class DigestVerdictTest {
 
     @Test
-    void nobodyIsJudgedAsLongAsNobodyDiffers() {
-        var alike = new DigestVerdict.Alike();
-        assertEquals(alike, DigestVerdict.on(DigestReports.NONE, false));
+    void equalReportsAreConsistent() {
+        var alike = new DigestVerdict.Consistent();
+        assertEquals(alike, DigestVerdict.of(DigestReports.NONE, false));
         assertEquals(alike, verdict("aaa", ""));
         assertEquals(alike, verdict("a--", ""));
         assertEquals(alike, verdict("---", ""));
@@ -30,19 +32,19 @@ class DigestVerdictTest {
     }
 
     @Test
-    void whoDiffersFromAMajorityIsUnsound() {
-        assertEquals(unsound(nodes(3), nodes(1, 2)), verdict("aab", ""));
-        assertEquals(unsound(nodes(1), nodes(2, 3)), verdict("baa", ""));
-        assertEquals(unsound(nodes(4, 5), nodes(1, 2, 3)), verdict("aaabb", ""));
-        assertEquals(unsound(nodes(2), nodes(1, 3, 5)), verdict("aba-a", ""));
-        assertEquals(unsound(nodes(3), nodes(1, 2, 4)), verdict("aab", "a"));
-        assertEquals(unsound(nodes(4), nodes(1, 2, 3)), verdict("aaa", "b"));
+    void whoDiffersFromAMajorityIsCorrupt() {
+        assertEquals(corrupt(nodes(3), nodes(1, 2)), verdict("aab", ""));
+        assertEquals(corrupt(nodes(1), nodes(2, 3)), verdict("baa", ""));
+        assertEquals(corrupt(nodes(4, 5), nodes(1, 2, 3)), verdict("aaabb", ""));
+        assertEquals(corrupt(nodes(2), nodes(1, 3, 5)), verdict("aba-a", ""));
+        assertEquals(corrupt(nodes(3), nodes(1, 2, 4)), verdict("aab", "a"));
+        assertEquals(corrupt(nodes(4), nodes(1, 2, 3)), verdict("aaa", "b"));
     }
 
     /** No state is replaced then, because a minority must not overrule silent members. */
     @Test
-    void withNoMajorityNobodyIsUnsound() {
-        var divided = new DigestVerdict.Divided();
+    void withNoMajorityNobodyIsCorrupt() {
+        var divided = new DigestVerdict.Diverged();
         assertEquals(divided, verdict("ab", ""));
         assertEquals(divided, verdict("ab-", ""));
         assertEquals(divided, verdict("aabb", ""));
@@ -53,44 +55,44 @@ class DigestVerdictTest {
 
     /** A member that does not report may still be the one that differs. */
     @Test
-    void aDivisionLastsUntilAMajorityIsAlike() {
-        var divided = new DigestVerdict.Divided();
+    void aDivergenceLastsUntilAMajorityAgrees() {
+        var divided = new DigestVerdict.Diverged();
         assertEquals(divided, afterDivision("a-"));
         assertEquals(divided, afterDivision("--"));
         assertEquals(divided, afterDivision("aa--"));
         assertEquals(divided, afterDivision("ax-"));
-        assertEquals(new DigestVerdict.Alike(), afterDivision("a"));
-        assertEquals(new DigestVerdict.Alike(), afterDivision("aa-"));
-        assertEquals(unsound(nodes(2), nodes(1, 3)), afterDivision("aba"));
+        assertEquals(new DigestVerdict.Consistent(), afterDivision("a"));
+        assertEquals(new DigestVerdict.Consistent(), afterDivision("aa-"));
+        assertEquals(corrupt(nodes(2), nodes(1, 3)), afterDivision("aba"));
     }
 
     @Test
-    void whoeverFoundDamageIsUnsoundWhateverTheOthersSay() {
-        assertEquals(unsound(nodes(3), nodes(1, 2)), verdict("aax", ""));
-        assertEquals(unsound(nodes(2), nodes()), verdict("ax-", ""));
-        assertEquals(unsound(nodes(1), nodes()), verdict("x", ""));
-        assertEquals(unsound(nodes(3, 4), nodes(1, 2, 5)), verdict("aabxa", ""));
+    void aMemberThatReportsCorruptionIsAlwaysCorrupt() {
+        assertEquals(corrupt(nodes(3), nodes(1, 2)), verdict("aax", ""));
+        assertEquals(corrupt(nodes(2), nodes()), verdict("ax-", ""));
+        assertEquals(corrupt(nodes(1), nodes()), verdict("x", ""));
+        assertEquals(corrupt(nodes(3, 4), nodes(1, 2, 5)), verdict("aabxa", ""));
     }
 
     /** The expected digest does not come from the rows, so two corrupt states still outvote one. */
     @Test
-    void whatADamagedStateShouldComeToCounts() {
-        assertEquals(unsound(nodes(2, 3), nodes(1)), verdict("aAA", ""));
-        assertEquals(unsound(nodes(1, 2, 3), nodes(4)), verdict("AAA", "a"));
-        assertEquals(unsound(nodes(2), nodes(1)), verdict("aA-", ""));
-        assertEquals(unsound(nodes(2, 3), nodes()), verdict("aBC", ""), "kept wrongly");
-        assertEquals(unsound(nodes(1, 2, 3), nodes()), verdict("AAA", ""), "nobody has it");
-        assertEquals(unsound(nodes(2, 3), nodes(1)), afterDivision("aAA"));
+    void theExpectedDigestOfACorruptMemberCounts() {
+        assertEquals(corrupt(nodes(2, 3), nodes(1)), verdict("aAA", ""));
+        assertEquals(corrupt(nodes(1, 2, 3), nodes(4)), verdict("AAA", "a"));
+        assertEquals(corrupt(nodes(2), nodes(1)), verdict("aA-", ""));
+        assertEquals(corrupt(nodes(2, 3), nodes()), verdict("aBC", ""), "kept wrongly");
+        assertEquals(corrupt(nodes(1, 2, 3), nodes()), verdict("AAA", ""), "nobody has it");
+        assertEquals(corrupt(nodes(2, 3), nodes(1)), afterDivision("aAA"));
     }
 
     /** The last intact one may be the one that is wrong. */
     @Test
-    void anUndamagedStateIsNotBelievedAgainstWhatMostShouldComeTo() {
-        assertEquals(new DigestVerdict.Divided(), verdict("bAA", ""));
+    void anIntactStateIsNotTrustedAgainstTheExpectedDigestOfAMajority() {
+        assertEquals(new DigestVerdict.Diverged(), verdict("bAA", ""));
     }
 
     @Test
-    void aChangeLeavesAMajorityOfSoundVoters() {
+    void aChangeLeavesAMajorityOfHealthyVoters() {
         DigestVerdict third = verdict("aab", "");
         assertTrue(third.allows(nodes(1, 2, 3), nodes(1, 2)));
         assertTrue(third.allows(nodes(1, 2, 3), nodes(1, 2, 3, 4)));
@@ -104,7 +106,7 @@ class DigestVerdictTest {
     }
 
     @Test
-    void whereTheMostAreBadItMayOnlyGetBetter() {
+    void withACorruptMajorityAChangeMayOnlyRemoveCorruptVoters() {
         DigestVerdict most = verdict("axx", "");
         assertTrue(most.allows(nodes(1, 2, 3), nodes(1, 2)));
         assertTrue(most.allows(nodes(1, 2, 3), nodes(1, 3, 4)));
@@ -115,17 +117,17 @@ class DigestVerdictTest {
 
     /** The operator chooses whose state to keep, and may do so by a membership change. */
     @Test
-    void dividedStatesForbidNoChange() {
+    void divergedStatesForbidNoChange() {
         assertTrue(verdict("ab", "").allows(nodes(1, 2), nodes(1)));
         assertTrue(verdict("ab", "").allows(nodes(1, 2), nodes(2)));
     }
 
     private static DigestVerdict verdict(String voters, String learners) {
-        return DigestVerdict.on(reports(voters, learners), false);
+        return DigestVerdict.of(reports(voters, learners), false);
     }
 
     private static DigestVerdict afterDivision(String voters) {
-        return DigestVerdict.on(reports(voters, ""), true);
+        return DigestVerdict.of(reports(voters, ""), true);
     }
 
     private static DigestReports reports(String voters, String learners) {
@@ -136,23 +138,23 @@ class DigestVerdictTest {
     }
 
     private static void add(List<DigestReport> reports, Weight weight, char said) {
-        Said what =
+        Result what =
                 switch (said) {
-                    case 'x' -> new Said.Damaged();
-                    case '-' -> new Said.Silent();
+                    case 'x' -> new Result.Corrupt();
+                    case '-' -> new Result.Missing();
                     case 'A', 'B', 'C' ->
-                            new Said.Damaged(Optional.of(comes(Character.toLowerCase(said))));
+                            new Result.Corrupt(Optional.of(comes(Character.toLowerCase(said))));
                     default -> comes(said);
                 };
         reports.add(new DigestReport(new NodeId("n" + (reports.size() + 1)), weight, what));
     }
 
-    private static Said.Comes comes(char said) {
-        return new Said.Comes(5, new Digest(1, said));
+    private static Result.Computed comes(char said) {
+        return new Result.Computed(5, new Digest(1, said));
     }
 
-    private static DigestVerdict unsound(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) {
-        return new DigestVerdict.Unsound(nodes, majority);
+    private static DigestVerdict corrupt(SortedSet<NodeId> nodes, SortedSet<NodeId> majority) {
+        return new DigestVerdict.Corrupt(nodes, majority);
     }
 
     private static SortedSet<NodeId> nodes(int... numbers) {

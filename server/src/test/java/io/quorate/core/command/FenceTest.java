@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.MadeKeyspaces;
+import io.quorate.core.state.table.TestKeyspaces;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class FenceTest {
 
     @Test
     void namesAKeyOfItsOwnKeyspaceAlone() {
-        MadeKeyspaces.in(store, 2);
+        TestKeyspaces.createIn(store, 2);
         machine = new KeyValueMachine(store);
         Fence fence = taken(LOCK);
         var elsewhere = new Fence(2, LOCK, fence.createRevision());
@@ -71,7 +71,7 @@ class FenceTest {
     /** Its row is there until entries remove it. */
     @Test
     void isStaleOnceTheKeyspaceOfTheLockIsDeleted() {
-        MadeKeyspaces.in(store, 2);
+        TestKeyspaces.createIn(store, 2);
         machine = new KeyValueMachine(store);
         apply(new Command.Put(2, LOCK, Bytes.EMPTY));
         var fence = new Fence(2, LOCK, 1);
@@ -108,7 +108,10 @@ class FenceTest {
         assertEquals(new Outcome.Put(5), outcomes.get(5));
     }
 
-    /** The fence is checked before the change, so a holder may release the lock with its last change. */
+    /**
+     * The fence is checked before the change, so a holder may release the lock with its last
+     * change.
+     */
     @Test
     void letsThroughTheChangeThatGivesTheLockUp() {
         Fence fence = taken(LOCK);
@@ -119,7 +122,7 @@ class FenceTest {
     }
 
     @Test
-    void answersAClientThatAsksAgainWhatItAnsweredFirst() {
+    void aRetryGetsTheFirstResponse() {
         Fence fence = taken(LOCK);
         var client = (Outcome.Registered) apply(new Command.RegisterClient(TTL, Command.Order.ANY));
         var first = once(client.client(), 1, fenced(fence, put(KEY)));
@@ -182,7 +185,7 @@ class FenceTest {
     }
 
     private static Outcome stale(Fence fence, long found) {
-        return new Outcome.Refused(new Objection.StaleFence(fence.createRevision(), found));
+        return new Outcome.Refused(new Rejection.StaleFence(fence.createRevision(), found));
     }
 
     private Outcome apply(Command command) {

@@ -38,8 +38,8 @@ class LimitsTest {
     @Test
     void saysWhyAClientsCommandMustNotBeProposed() {
         var id = Optional.of("a client's id is 1 to 2^63 - 1");
-        assertEquals(id, Limits.whyInvalid(new Command.KeepClient(0)));
-        assertEquals(id, Limits.whyInvalid(new Command.ForgetClient(-1)));
+        assertEquals(id, Limits.whyInvalid(new Command.KeepAliveClient(0)));
+        assertEquals(id, Limits.whyInvalid(new Command.UnregisterClient(-1)));
         assertEquals(id, Limits.whyInvalid(once(0, 1, 1)));
         assertEquals(Optional.empty(), Limits.whyInvalid(once(1, 1, 1)));
         assertEquals(Optional.empty(), Limits.whyInvalid(once(1, Limits.SEQUENCE_MAX, 1)));

@@ -150,6 +150,7 @@ public final class RandomCommands {
     }
 
     public static boolean changesAKeyTwice(Command command) {
-        return command instanceof Command.Txn txn && new ChangedKeys().twice(txn).isPresent();
+        return command instanceof Command.Txn txn
+                && new ChangedKeys().findDuplicate(txn).isPresent();
     }
 }

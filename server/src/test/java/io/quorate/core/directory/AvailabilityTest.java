@@ -10,7 +10,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.Zones;
 
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ final class AvailabilityTest {
         return Members.withoutAddresses(ids(digits), List.of());
     }
 
-    private static Target to(String digits) {
+    private static TargetMembership to(String digits) {
         return voters(digits).target();
     }
 
@@ -49,10 +49,11 @@ final class AvailabilityTest {
     private static Ring ring(String replicas, int r, int w) {
         var settings = new RingSettings(replicas.length(), r, w, RingSettings.Conflict.SIBLINGS);
         Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
-        return Ring.found(settings, secret, ids(replicas), Zones.NONE);
+        return Ring.create(settings, secret, ids(replicas), Zones.NONE);
     }
 
-    private static Impact change(Ring ring, String up, String serving, String from, String to) {
+    private static AvailabilityImpact change(
+            Ring ring, String up, String serving, String from, String to) {
         return new RingAvailability(ring, ids(up), ids(serving))
                 .ofChange(voters(from), to(to), Zones.NONE);
     }
@@ -61,7 +62,8 @@ final class AvailabilityTest {
     void aVoterThatCatchesUpCannotStandInForOneThatStops() {
         GroupAvailability group = group("123", 0, "123", "23");
         assertEquals(
-                new Impact(false, "would have 1 of 3 voters, and needs 2; catching up: n1"),
+                new AvailabilityImpact(
+                        false, "would have 1 of 3 voters, and needs 2; catching up: n1"),
                 group.ofStop(ids("2")));
         assertTrue(group.ofStop(ids("1")).isSafe());
         assertFalse(group.ofChange(voters("123"), to("13")).isSafe());
@@ -71,7 +73,7 @@ final class AvailabilityTest {
     void aSmallWriteQuorumMustKeepEnoughVotersForAnElection() {
         assertTrue(group("12345", 0, "1234", "1234").ofStop(ids("4")).isSafe());
         assertEquals(
-                new Impact(
+                new AvailabilityImpact(
                         false,
                         "would have 3 of 5 voters, and needs 4; down or unable to write: n5"),
                 group("12345", 2, "1234", "1234").ofStop(ids("4")));
@@ -102,7 +104,7 @@ final class AvailabilityTest {
         GroupAvailability group = leaderless("12345", 2, "123");
         String why = "has no leader, and needs 4 of 5 voters to elect one; down: n4, n5";
         assertEquals(
-                new Impact(false, "cannot follow, because it " + why),
+                new AvailabilityImpact(false, "cannot follow, because it " + why),
                 group.ofChange(voters("12345"), to("1234")));
         assertEquals(why, group.whyBehind(voters("123")));
         assertTrue(leaderless("123", 0, "12").ofChange(voters("123"), to("124")).isSafe());
@@ -112,7 +114,7 @@ final class AvailabilityTest {
     void aNewcomerCannotReplaceAHealthyReplicaWhileAnotherIsDown() {
         Ring ring = ring("123", 2, 2);
         assertEquals(
-                new Impact(
+                new AvailabilityImpact(
                         false,
                         "would have 1 of 3 replicas, and needs 2 for R=2 W=2; no replica can join"
                                 + " without: n1"),
@@ -180,7 +182,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void aReplicaMayStopIfRAndWAreLeftAndItHasHandedOver() {
+    void aReplicaMayStopIfRAndWAreLeftAndItHasTransferred() {
         Ring ring = ring("123", 2, 2);
         assertTrue(new RingAvailability(ring, ids("1234"), ids("123")).ofStop(ids("1")).isSafe());
         var joining = new RingAvailability(ring, ids("1234"), ids("12"));
@@ -188,7 +190,7 @@ final class AvailabilityTest {
         assertTrue(joining.ofStop(ids("4")).isSafe());
         Ring moving = ring.after(new RingChange.Follow(), ids("234"), Zones.NONE);
         assertEquals(
-                new Impact(false, "still takes keys over from n1"),
+                new AvailabilityImpact(false, "still takes keys over from n1"),
                 new RingAvailability(moving, ids("1234"), ids("23")).ofStop(ids("1")));
     }
 }

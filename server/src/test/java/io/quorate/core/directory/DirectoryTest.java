@@ -39,7 +39,8 @@ final class DirectoryTest {
     @Test
     void theNumberOfAnEndedGroupIsNotGivenAgain() {
         Directory ended = with(Directory.EMPTY, 7).without(7);
-        assertEquals(THIRD, with(Directory.decode(ended.encode()), 8).homes().getFirst().group());
+        assertEquals(
+                THIRD, with(Directory.decode(ended.encode()), 8).locations().getFirst().group());
     }
 
     @Test
@@ -54,11 +55,11 @@ final class DirectoryTest {
     }
 
     @Test
-    void eachChangeAndNothingElseMakesAnEdition() {
+    void onlyAChangeRaisesTheVersion() {
         Directory made = with(Directory.EMPTY, 7);
         assertEquals(
                 List.of(1L, 1L, 2L),
-                List.of(made.edition(), made.without(8).edition(), made.without(7).edition()));
+                List.of(made.version(), made.without(8).version(), made.without(7).version()));
     }
 
     @Test
@@ -69,7 +70,7 @@ final class DirectoryTest {
 
     /** Releases without zones must be able to read it. */
     @Test
-    void aDirectoryWithoutZonesEndsWithItsHomes() {
+    void aDirectoryWithoutZonesEndsWithItsLocations() {
         assertEquals(Bytes.wrap(new byte[] {0, 1, 0}), Directory.EMPTY.encode());
     }
 }

@@ -26,7 +26,7 @@ final class FollowingStepsTest {
                 CLUSTER.towards(Members.ofVoters(new TreeMap<>(Map.of(N1, "a:1"))).target());
         Members group =
                 Members.settled(new TreeMap<>(Map.of(N1, "a:1")), new TreeMap<>(Map.of(N2, "a:2")));
-        assertEquals(List.of(), Following.steps(group, leaving));
+        assertEquals(List.of(), MembershipSync.steps(group, leaving));
     }
 
     @Test
@@ -34,6 +34,6 @@ final class FollowingStepsTest {
         Members group = Members.ofVoters(new TreeMap<>(Map.of(N1, "a:1", N2, "old:2")));
         assertEquals(
                 List.of(new MembershipChange.Readdress(new TreeMap<>(Map.of(N2, "a:2")))),
-                Following.steps(group, CLUSTER));
+                MembershipSync.steps(group, CLUSTER));
     }
 }

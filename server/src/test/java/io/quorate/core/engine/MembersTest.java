@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Member.Standing;
+import io.quorate.core.engine.Member.Suffrage;
 import io.quorate.core.engine.Members.Phase;
 import io.quorate.core.engine.MembershipChange.AddLearners;
 import io.quorate.core.engine.MembershipChange.AddVoters;
-import io.quorate.core.engine.MembershipChange.Aim;
 import io.quorate.core.engine.MembershipChange.Promote;
 import io.quorate.core.engine.MembershipChange.Readdress;
 import io.quorate.core.engine.MembershipChange.Remove;
 import io.quorate.core.engine.MembershipChange.Replace;
-import io.quorate.core.engine.Refusal.UnfitChange;
-import io.quorate.core.engine.Refusal.UnfitChange.Problem;
+import io.quorate.core.engine.MembershipChange.Result;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,14 +54,14 @@ class MembersTest {
 
     private static Members after(Members members, MembershipChange change) {
         return switch (change.from(members)) {
-            case Aim.At(Target target) -> members.towards(target);
-            case Aim.Unfit(Refusal refusal) -> throw new AssertionError(refusal);
+            case Result.Valid(TargetMembership target) -> members.towards(target);
+            case Result.Invalid(Refusal refusal) -> throw new AssertionError(refusal);
         };
     }
 
     private static void assertUnfit(Problem problem, int node, MembershipChange change) {
         Optional<NodeId> id = node == 0 ? Optional.empty() : Optional.of(n(node));
-        assertEquals(new Aim.Unfit(new UnfitChange(problem, id)), change.from(THREE));
+        assertEquals(new Result.Invalid(new InvalidChange(problem, id)), change.from(THREE));
     }
 
     @Test
@@ -89,7 +89,8 @@ class MembersTest {
     @Test
     void anIdThatWasRemovedNeverComesBack() {
         Members without3 = after(THREE, new Remove(ids(3))).joint().settled();
-        var unfit = new Aim.Unfit(new UnfitChange(Problem.ID_WAS_REMOVED, Optional.of(n(3))));
+        var unfit =
+                new Result.Invalid(new InvalidChange(Problem.ID_WAS_REMOVED, Optional.of(n(3))));
         assertEquals(unfit, new AddVoters(addresses(3)).from(without3));
         assertEquals(unfit, new AddLearners(addresses(3)).from(without3));
         assertEquals(unfit, new Replace(n(2), n(3), "host3:7201").from(without3));
@@ -107,7 +108,7 @@ class MembersTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefusedWithTheReason() {
+    void anInvalidChangeIsRefusedWithTheReason() {
         var spaced = new TreeMap<NodeId, String>();
         spaced.put(n(4), "a b");
         assertUnfit(Problem.ALREADY_A_MEMBER, 2, new AddVoters(addresses(2)));
@@ -129,14 +130,14 @@ class MembersTest {
 
     @Test
     void aVoterAndLearnerAtOnceIsRefused() {
-        var target = new Target(addresses(1, 2), addresses(2));
+        var target = new TargetMembership(addresses(1, 2), addresses(2));
         assertEquals(
-                Optional.of(new UnfitChange(Problem.VOTER_AND_LEARNER, Optional.of(n(2)))),
+                Optional.of(new InvalidChange(Problem.VOTER_AND_LEARNER, Optional.of(n(2)))),
                 target.whyNotFrom(THREE));
     }
 
     @Test
-    void theOldestRemovedIdIsForgottenForOneTooMany() {
+    void theOldestRemovedIdIsDroppedAtTheLimit() {
         var removed = new ArrayList<NodeId>();
         for (int i = 0; i < Members.REMOVED_MAX; i++) removed.add(new NodeId("gone" + i));
         var members = new Members(Phase.SETTLED, THREE.members(), removed);
@@ -171,8 +172,8 @@ class MembersTest {
                                         + "0201"
                                         + "026e39");
         Members read = MembersCodec.read(Bytes.wrap(bytes)).orElseThrow();
-        var n1 = Member.unmet(n(1), "a:1", Standing.VOTER);
-        var n2 = Member.unmet(n(2), "", Standing.LEARNER).towards("", Standing.VOTER);
+        var n1 = Member.withoutIncarnation(n(1), "a:1", Suffrage.VOTER);
+        var n2 = Member.withoutIncarnation(n(2), "", Suffrage.LEARNER).towards("", Suffrage.VOTER);
         assertEquals(new Members(Phase.CATCHING_UP, List.of(n1, n2), List.of(n(9))), read);
         assertEquals(read, MembersCodec.decode(read.encode()));
     }
@@ -208,8 +209,8 @@ class MembersTest {
     private static Members random(SplittableRandom random) {
         var members = new ArrayList<Member>();
         for (int i = 0; i < 1 + random.nextInt(8); i++) {
-            Standing now = i == 0 || random.nextBoolean() ? Standing.VOTER : Standing.LEARNER;
-            Standing next = i == 0 ? now : Standing.values()[random.nextInt(3)];
+            Suffrage now = i == 0 || random.nextBoolean() ? Suffrage.VOTER : Suffrage.LEARNER;
+            Suffrage next = i == 0 ? now : Suffrage.values()[random.nextInt(3)];
             String address = "x".repeat(random.nextInt(300));
             var incarnation =
                     random.nextBoolean()
@@ -225,7 +226,7 @@ class MembersTest {
 
     /** Bytes from outside may be anything. */
     @Test
-    void damagedBytesAreNoMembershipOrAnotherButNeverBreakTheReader() {
+    void corruptBytesNeverBreakTheDecoder() {
         var random = new SplittableRandom(6);
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = random(random).encode().toArray();
@@ -240,9 +241,9 @@ class MembersTest {
     }
 
     @Test
-    void aMembershipWithoutAVoterOrOutOfOrderCannotBe() {
-        Member learner = Member.unmet(n(1), "", Standing.LEARNER);
-        Member voter = Member.unmet(n(2), "", Standing.VOTER);
+    void aMembershipWithoutAVoterOrOutOfOrderIsRejected() {
+        Member learner = Member.withoutIncarnation(n(1), "", Suffrage.LEARNER);
+        Member voter = Member.withoutIncarnation(n(2), "", Suffrage.VOTER);
         for (List<Member> bad : List.of(List.of(learner), List.of(voter, learner))) {
             assertThrows(
                     IllegalArgumentException.class,

@@ -1,30 +1,32 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.accept;
-import static io.quorate.core.paxos.Legislator.accepted;
-import static io.quorate.core.paxos.Legislator.n;
-import static io.quorate.core.paxos.Legislator.promise;
-import static io.quorate.core.paxos.Legislator.run;
-import static io.quorate.core.paxos.Legislator.value;
-import static io.quorate.core.paxos.Legislator.voters;
+import static io.quorate.core.paxos.PaxosFixture.accept;
+import static io.quorate.core.paxos.PaxosFixture.accepted;
+import static io.quorate.core.paxos.PaxosFixture.n;
+import static io.quorate.core.paxos.PaxosFixture.promise;
+import static io.quorate.core.paxos.PaxosFixture.run;
+import static io.quorate.core.paxos.PaxosFixture.value;
+import static io.quorate.core.paxos.PaxosFixture.voters;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
-import io.quorate.core.engine.Hole;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.JournalHole;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.Refused;
-import io.quorate.core.paxos.PaxosMessage.Values;
-import io.quorate.core.paxos.PaxosMessage.Want;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.synod.Filler;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -35,49 +37,49 @@ import java.util.Optional;
 /** What one acceptor promises and accepts, and what it still knows after a crash. */
 class AcceptorTest {
 
-    private final Legislator n1 = Legislator.among(3);
+    private final PaxosFixture n1 = PaxosFixture.among(3);
 
     @Test
     void aPromiseWaitsForTheDisk() {
         n1.isDiskStuck = true;
-        assertEquals(List.of(), n1.hears(2, new Prepare(4, 1, 0)));
+        assertEquals(List.of(), n1.receives(2, new Prepare(4, 1, 0)));
         n1.isDiskStuck = false;
         assertEquals(List.of(promise(4)), n1.takes(new Input.Tick()));
     }
 
     @Test
     void anAcceptanceWaitsForTheDisk() {
-        n1.hears(2, new Prepare(4, 1, 0));
+        n1.receives(2, new Prepare(4, 1, 0));
         n1.isDiskStuck = true;
-        assertEquals(List.of(), n1.hears(2, accept(4, 0, value(4, 1))));
+        assertEquals(List.of(), n1.receives(2, accept(4, 0, value(4, 1))));
     }
 
     @Test
     void anAcceptInThePromisedBallotIsTaken() {
-        n1.hears(2, new Prepare(4, 1, 0));
-        assertEquals(List.of(accepted(4, 1, 1)), n1.hears(2, accept(4, 0, value(4, 1))));
+        n1.receives(2, new Prepare(4, 1, 0));
+        assertEquals(List.of(accepted(4, 1, 1)), n1.receives(2, accept(4, 0, value(4, 1))));
     }
 
     @Test
     void anAcceptWithoutAPrepareIsTakenAndPromisesItsBallot() {
-        assertEquals(List.of(accepted(7, 5, 5)), n1.hears(2, accept(7, 0, value(7, 5))));
+        assertEquals(List.of(accepted(7, 5, 5)), n1.receives(2, accept(7, 0, value(7, 5))));
         n1.restart();
-        assertEquals(List.of(new Refused(5, 7)), n1.hears(3, accept(5, 0, value(5, 5))));
+        assertEquals(List.of(new Refused(5, 7)), n1.receives(3, accept(5, 0, value(5, 5))));
     }
 
     @Test
     void aRoundIsPromisedAgainOnlyToTheSameProposer() {
-        n1.hears(2, new Prepare(4, 1, 0));
+        n1.receives(2, new Prepare(4, 1, 0));
         n1.restart();
-        assertEquals(List.of(promise(4)), n1.hears(2, new Prepare(4, 1, 0)));
-        assertEquals(List.of(new Refused(4, 4)), n1.hears(3, new Prepare(4, 1, 0)));
+        assertEquals(List.of(promise(4)), n1.receives(2, new Prepare(4, 1, 0)));
+        assertEquals(List.of(new Refused(4, 4)), n1.receives(3, new Prepare(4, 1, 0)));
     }
 
     @Test
     void aRestartKeepsBothRoundsOfEveryVote() {
-        n1.hears(2, accept(4, 0, value(4, 1), value(4, 2), value(4, 3)));
-        n1.hears(3, accept(5, 0, value(4, 2), value(4, 3), value(2, 4)));
-        n1.hears(2, accept(7, 0, value(7, 3)));
+        n1.receives(2, accept(4, 0, value(4, 1), value(4, 2), value(4, 3)));
+        n1.receives(3, accept(5, 0, value(4, 2), value(4, 3), value(2, 4)));
+        n1.receives(2, accept(7, 0, value(7, 3)));
         n1.restart();
         assertEquals(
                 List.of(
@@ -87,80 +89,81 @@ class AcceptorTest {
                                 run(2, 2, 5, 4),
                                 run(3, 3, 7, 7),
                                 run(4, 4, 5, 2))),
-                n1.hears(3, new Prepare(8, 1, 0)));
+                n1.receives(3, new Prepare(8, 1, 0)));
     }
 
     @Test
     void aHeldValueIsNotWrittenAgainWhenItIsAcceptedOrLearned() {
-        n1.hears(2, accept(4, 0, value(4, 1)));
-        n1.hears(3, accept(5, 0));
+        n1.receives(2, accept(4, 0, value(4, 1)));
+        n1.receives(3, accept(5, 0));
         n1.effects.clear();
-        n1.hears(3, accept(5, 0, value(4, 1)));
-        n1.hears(2, new Values(1, List.of(value(4, 1))));
+        n1.receives(3, accept(5, 0, value(4, 1)));
+        n1.receives(2, new Values(1, List.of(value(4, 1))));
         assertEquals(
-                List.of(List.of(new Durable.Reaccepted(1, 1, 5))),
-                n1.did(Effect.Persist.class).stream().map(Effect.Persist::records).toList());
+                List.of(List.of(new JournalRecord.Reaccepted(1, 1, 5))),
+                n1.effectsOf(Effect.Persist.class).stream().map(Effect.Persist::records).toList());
     }
 
     @Test
     void slotsUnderASnapshotAreReportedChosenAndThoseAboveItStay() {
-        n1.hears(2, accept(4, 0, value(4, 100), value(4, 101)));
+        n1.receives(2, accept(4, 0, value(4, 100), value(4, 101)));
         n1.installs(new LogId(4, 100));
         assertEquals(
                 List.of(new Promise(7, 90, 100, List.of(run(101, 101, 4, 4)), false)),
-                n1.hears(2, new Prepare(7, 90, 0)));
+                n1.receives(2, new Prepare(7, 90, 0)));
     }
 
     @Test
-    void aPowerCutRightAfterAnInstallKeepsLaterVotesAndTeachesNoEarlierOnes() {
-        n1.hears(2, accept(4, 0, value(4, 100), value(4, 101)));
+    void aPowerCutRightAfterAnInstallKeepsLaterVotesAndServesNoEarlierOnes() {
+        n1.receives(2, accept(4, 0, value(4, 100), value(4, 101)));
         n1.isDiskStuck = true;
         n1.installs(new LogId(5, 100));
         n1.restart();
         assertEquals(
                 List.of(new Promise(7, 1, 100, List.of(run(101, 101, 4, 4)), false)),
-                n1.hears(2, new Prepare(7, 1, 0)));
-        assertEquals(List.of(), n1.hears(3, new Want(new Span(100, 100))));
-        assertEquals(List.of(new Effect.SendSnapshot(n(3))), n1.did(Effect.SendSnapshot.class));
+                n1.receives(2, new Prepare(7, 1, 0)));
+        assertEquals(List.of(), n1.receives(3, new Want(new SlotRange(100, 100))));
+        assertEquals(
+                List.of(new Effect.SendSnapshot(n(3))), n1.effectsOf(Effect.SendSnapshot.class));
     }
 
     @Test
     void olderVotesFromALeadersOpeningOnAreDropped() {
-        n1.hears(2, accept(4, 0, value(4, 1), value(4, 2), value(4, 3)));
-        n1.hears(3, new Accept(5, List.of(), 0, 2, 0, 0));
+        n1.receives(2, accept(4, 0, value(4, 1), value(4, 2), value(4, 3)));
+        n1.receives(3, new Accept(5, List.of(), 0, 2, 0, 0));
         n1.restart();
-        assertEquals(List.of(promise(8, run(1, 1, 4, 4))), n1.hears(3, new Prepare(8, 1, 0)));
+        assertEquals(List.of(promise(8, run(1, 1, 4, 4))), n1.receives(3, new Prepare(8, 1, 0)));
     }
 
     @Test
-    void aMendingAcceptorPromisesNothingWhileASlotBelowTheOpeningIsMissing() {
-        n1.restartWith(Optional.of(new Hole(4)));
-        assertEquals(List.of(new Refused(4, 4)), n1.hears(2, accept(4, 0)));
-        n1.hears(2, new Accept(7, List.of(Entry.noOp(7, 2)), 2, 2, 0, 0));
-        assertEquals(List.of(), n1.hears(2, new Prepare(10, 1, 0)));
-        n1.hears(2, new Values(2, List.of(value(4, 1))));
+    void aRepairingAcceptorPromisesNothingWhileASlotBelowTheOpeningIsMissing() {
+        n1.restartWith(Optional.of(new JournalHole(4)));
+        assertEquals(List.of(new Refused(4, 4)), n1.receives(2, accept(4, 0)));
+        n1.receives(2, new Accept(7, List.of(Entry.noOp(7, 2)), 2, 2, 0, 0));
+        assertEquals(List.of(), n1.receives(2, new Prepare(10, 1, 0)));
+        n1.receives(2, new Values(2, List.of(value(4, 1))));
         assertEquals(
                 List.of(new Promise(10, 1, 2, List.of(), false)),
-                n1.hears(2, new Prepare(10, 1, 0)));
+                n1.receives(2, new Prepare(10, 1, 0)));
     }
 
     @Test
     void aLeaseIsKeptOverARestart() {
-        var node = Legislator.of(RaftConfig.defaults().with(RaftConfig.ReadLease.ON), voters(3));
-        node.hears(2, accept(4, 0));
+        var node = PaxosFixture.of(RaftConfig.defaults().with(RaftConfig.ReadLease.ON), voters(3));
+        node.receives(2, accept(4, 0));
         node.restart();
         node.pass(299);
-        assertEquals(List.of(), node.hears(3, new Prepare(5, 1, 0)));
+        assertEquals(List.of(), node.receives(3, new Prepare(5, 1, 0)));
         node.pass(1);
-        assertEquals(List.of(promise(5)), node.hears(3, new Prepare(5, 1, 0)));
+        assertEquals(List.of(promise(5)), node.receives(3, new Prepare(5, 1, 0)));
     }
 
     @Test
-    void onlyTheHeirOfTheLiveLeaderIsHeard() {
-        n1.hears(2, accept(7, 0));
-        assertEquals(List.of(), n1.hears(3, new Prepare(8, 1, 0)));
-        assertEquals(List.of(), n1.hears(3, new Prepare(8, 1, 6)));
-        assertEquals(List.of(promise(8)), n1.hears(3, new Prepare(8, 1, 7)));
+    void onlyTheTransfereeOfTheLiveLeaderGetsAPromise() {
+        n1.receives(2, accept(7, 0));
+        assertEquals(List.of(), n1.receives(3, new Prepare(8, 1, 0)));
+        assertEquals(List.of(), n1.receives(3, new Prepare(8, 1, 6)));
+        assertEquals(List.of(promise(8)), n1.receives(3, new Prepare(8, 1, 7)));
     }
 
     @Test
@@ -176,13 +179,14 @@ class AcceptorTest {
                         accept(4, 0, value(4, 1), value(4, 3)),
                         accept(4, 0, value(4, Long.MAX_VALUE)),
                         promise(4, run(1, 1L << 40, 2, 2)),
-                        new Want(new Span(2, 1)),
+                        new Want(new SlotRange(2, 1)),
                         new Values(1, List.of(value(4, 0))))) {
             n1.effects.clear();
-            n1.hears(2, bad);
+            n1.receives(2, bad);
             assertEquals(1, n1.effects.size(), bad::toString);
             assertInstanceOf(
-                    Event.MalformedMessage.class, n1.did(Effect.Note.class).getFirst().event());
+                    Event.MalformedMessage.class,
+                    n1.effectsOf(Effect.Note.class).getFirst().event());
         }
     }
 }

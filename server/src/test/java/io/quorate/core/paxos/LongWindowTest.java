@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.Entry;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,17 +13,17 @@ class LongWindowTest {
 
     @Test
     void aHundredThousandOpenSlotsCostPhase1AFewBytes() {
-        var house = new Parliament(3, 3);
+        var house = new PaxosCluster(3, 3);
         house.loss = (_, _, message) -> message instanceof Accepted;
         house.at(1).offer(100_000);
         house.pass(5);
-        house.members.values().forEach(Legislator::restart);
+        house.members.values().forEach(PaxosFixture::restart);
         house.cutOff();
         house.bytes = 0;
         house.until(() -> house.leader().isPresent());
         assertTrue(house.bytes < 2_000, house.bytes + " bytes");
         house.pass(20);
-        for (Legislator each : house.members.values())
+        for (PaxosFixture each : house.members.values())
             assertEquals(
                     100_000,
                     each.applied.stream().filter(it -> it.kind() == Entry.Kind.COMMAND).count());

@@ -1,6 +1,6 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.n;
+import static io.quorate.core.paxos.PaxosFixture.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,8 +22,8 @@ class OldWriteTest {
 
     @Test
     void itDoesNotReturnAfterTheWritesOfALaterLeader() {
-        var house = new Parliament(3, 3);
-        Legislator n1 = house.at(1);
+        var house = new PaxosCluster(3, 3);
+        PaxosFixture n1 = house.at(1);
         house.cutOff(1, 2, 3);
         n1.offer(5);
         house.until(() -> !n1.leads());
@@ -41,7 +41,7 @@ class OldWriteTest {
         assertTrue(house.writes(house.leader().orElseThrow()));
 
         house.cutOff(3);
-        house.members.values().forEach(Legislator::restart);
+        house.members.values().forEach(PaxosFixture::restart);
         house.until(() -> house.leader().isPresent());
         assertTrue(house.writes(house.leader().orElseThrow()));
         assertEquals(

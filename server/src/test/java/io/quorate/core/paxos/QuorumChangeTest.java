@@ -1,8 +1,8 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.accept;
-import static io.quorate.core.paxos.Legislator.n;
-import static io.quorate.core.paxos.Legislator.value;
+import static io.quorate.core.paxos.PaxosFixture.accept;
+import static io.quorate.core.paxos.PaxosFixture.n;
+import static io.quorate.core.paxos.PaxosFixture.value;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,8 +14,8 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,70 +29,71 @@ class QuorumChangeTest {
     private static final MembershipChange MAJORITY =
             new MembershipChange.WriteQuorum(Members.MAJORITY);
 
-    private static Parliament fiveThatWriteToTwo() {
-        var house = new Parliament(5, 5);
-        house.at(1).asks(new MembershipChange.WriteQuorum(2));
+    private static PaxosCluster fiveThatWriteToTwo() {
+        var house = new PaxosCluster(5, 5);
+        house.at(1).reconfigures(new MembershipChange.WriteQuorum(2));
         house.pass(100);
         house.at(1).effects.clear();
         return house;
     }
 
     /** From now on nobody can close a gap. */
-    private static void loseCatchUp(Parliament house) {
+    private static void loseCatchUp(PaxosCluster house) {
         house.loss = (_, _, message) -> message instanceof Values;
     }
 
-    private static void assertSurvivesTheLossOfTheFirstTwo(Parliament house) {
+    private static void assertSurvivesTheLossOfTheFirstTwo(PaxosCluster house) {
         house.cutOff(1, 2);
-        house.members.values().forEach(Legislator::restart);
+        house.members.values().forEach(PaxosFixture::restart);
         house.until(() -> house.leader().isPresent());
         assertTrue(house.writes(house.leader().orElseThrow()));
     }
 
     @Test
     void theWayBackToAMajorityIsAnsweredWhenAMajorityHasTheLog() {
-        Parliament house = fiveThatWriteToTwo();
-        Legislator leader = house.at(1);
+        PaxosCluster house = fiveThatWriteToTwo();
+        PaxosFixture leader = house.at(1);
         house.cutOff(3, 4, 5);
         assertTrue(house.writes(leader));
         loseCatchUp(house);
 
-        leader.asks(MAJORITY);
+        leader.reconfigures(MAJORITY);
         house.pass(200);
 
-        assertEquals(List.of(), leader.did(Effect.Reconfigured.class));
+        assertEquals(List.of(), leader.effectsOf(Effect.Reconfigured.class));
         assertEquals(
-                new MembershipChange.Aim.Unfit(new Refusal.ChangeInProgress()),
+                new MembershipChange.Result.Invalid(new Refusal.ChangeInProgress()),
                 MAJORITY.from(leader.status().members()));
         house.cutOff();
-        house.until(() -> !leader.did(Effect.Reconfigured.class).isEmpty());
+        house.until(() -> !leader.effectsOf(Effect.Reconfigured.class).isEmpty());
         assertFalse(leader.status().members().isChanging());
         assertSurvivesTheLossOfTheFirstTwo(house);
     }
 
     @Test
     void itIsRefusedWhileWritesWouldNeedMembersThatLag() {
-        Parliament house = fiveThatWriteToTwo();
-        Legislator leader = house.at(1);
+        PaxosCluster house = fiveThatWriteToTwo();
+        PaxosFixture leader = house.at(1);
         house.cutOff(3, 4, 5);
         assertTrue(house.writes(leader));
         loseCatchUp(house);
         house.pass(1_000);
 
-        leader.asks(MAJORITY);
+        leader.reconfigures(MAJORITY);
 
         assertEquals(
                 new Refusal.WouldLoseQuorum(),
-                leader.did(Effect.RefuseRequest.class).getLast().refusal());
+                leader.effectsOf(Effect.RefuseRequest.class).getLast().refusal());
         assertTrue(house.writes(leader));
     }
 
     @Test
     void threeVotersHaveBecomeFiveWhenThreeHaveTheLog() {
-        var house = new Parliament(3, 5);
-        Legislator leader = house.at(1);
+        var house = new PaxosCluster(3, 5);
+        PaxosFixture leader = house.at(1);
         house.cutOff(3, 5);
-        leader.asks(new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(4), "", n(5), ""))));
+        leader.reconfigures(
+                new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(4), "", n(5), ""))));
         house.until(
                 () ->
                         leader.status().members().isChanging()
@@ -115,7 +116,7 @@ class QuorumChangeTest {
         List<Entry> values =
                 switch (message) {
                     case Accept accept -> accept.values();
-                    case Values answer -> answer.values();
+                    case Values response -> response.values();
                     default -> List.of();
                 };
         return values.stream().anyMatch(value -> value.kind() == Entry.Kind.COMMAND);

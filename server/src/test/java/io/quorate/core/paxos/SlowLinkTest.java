@@ -1,6 +1,6 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.n;
+import static io.quorate.core.paxos.PaxosFixture.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.paxos.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ class SlowLinkTest {
 
     private static final int VALUE_BYTES = 25_000;
 
-    private final Parliament house = new Parliament(3, 3);
+    private final PaxosCluster house = new PaxosCluster(3, 3);
     private final ArrayDeque<Input.Received> queue = new ArrayDeque<>();
     private long carried;
     private long credit;
@@ -87,7 +87,7 @@ class SlowLinkTest {
     }
 
     @Test
-    void aLostPieceIsAskedForAgain() {
+    void aLostChunkIsRequestedAgain() {
         house.cutOff(3);
         assertTrue(house.writes(house.at(1)));
         house.loss = (_, _, message) -> message instanceof Values;

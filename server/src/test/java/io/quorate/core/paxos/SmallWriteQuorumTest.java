@@ -1,6 +1,6 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.n;
+import static io.quorate.core.paxos.PaxosFixture.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus.Role;
-import io.quorate.core.engine.Hole;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.JournalHole;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -28,33 +28,33 @@ import java.util.TreeSet;
 /** Five voters write to two, and n5 is gone. So an election needs all of the others. */
 class SmallWriteQuorumTest {
 
-    private final Parliament house = new Parliament(5, 5);
-    private final Legislator leader = house.at(1);
-    private final Legislator n4 = house.at(4);
+    private final PaxosCluster house = new PaxosCluster(5, 5);
+    private final PaxosFixture leader = house.at(1);
+    private final PaxosFixture n4 = house.at(4);
     private final long round = leader.status().round();
 
     SmallWriteQuorumTest() {
-        leader.asks(new MembershipChange.WriteQuorum(2));
+        leader.reconfigures(new MembershipChange.WriteQuorum(2));
         house.pass(20);
         house.cutOff(5);
         house.pass(400);
     }
 
     @Test
-    void aLeaderKeepsItsBallotForAsLongAsADamagedVoterWouldBeMissingForTheNext() {
-        n4.restartWith(Optional.of(new Hole(round)));
+    void aLeaderKeepsItsBallotWhileTheNextWouldNeedACorruptVoter() {
+        n4.restartWith(Optional.of(new JournalHole(round)));
         house.pass(2_000);
         assertTrue(house.writes(leader));
         assertEquals(Role.MENDING, n4.status().role());
 
-        leader.asks(new MembershipChange.Remove(new TreeSet<>(List.of(n(5)))));
+        leader.reconfigures(new MembershipChange.Remove(new TreeSet<>(List.of(n(5)))));
         house.until(() -> n4.status().role() == Role.FOLLOWER);
         assertTrue(house.writes(leader));
     }
 
     @Test
-    void aSoundVoterWithAHigherPromiseGetsANewBallot() {
-        n4.hears(5, new Prepare(round + 1, 1, round));
+    void aHealthyVoterWithAHigherPromiseGetsANewBallot() {
+        n4.receives(5, new Prepare(round + 1, 1, round));
         house.until(() -> n4.status().leader().isPresent());
         assertTrue(house.writes(house.leader().orElseThrow()));
     }
@@ -87,15 +87,16 @@ class SmallWriteQuorumTest {
         house.cutOff(4, 5);
         house.until(leader::leads);
         leader.takes(new Input.Read(1));
-        house.until(() -> !leader.did(Effect.ServeRead.class).isEmpty());
-        assertEquals(List.of(new Effect.ServeRead(1, open)), leader.did(Effect.ServeRead.class));
+        house.until(() -> !leader.effectsOf(Effect.ServeRead.class).isEmpty());
+        assertEquals(
+                List.of(new Effect.ServeRead(1, open)), leader.effectsOf(Effect.ServeRead.class));
     }
 
     @Test
     void itDoesNotGoOnWithAnAcceptorThatHasPromisedALaterBallot() {
         house.cutOff(1, 2, 3, 4, 5);
         house.until(() -> !leader.leads());
-        house.at(2).hears(5, new Prepare(round + 1, 1, round));
+        house.at(2).receives(5, new Prepare(round + 1, 1, round));
 
         house.cutOff(3, 4, 5);
         for (int millis = 0; millis < 3_000; millis++) {
@@ -107,15 +108,16 @@ class SmallWriteQuorumTest {
     @Test
     void votersThatAreGoneCanBeRemovedWhileAnotherIsBeingAdded() {
         house.members.put(
-                n(6), new Legislator(EngineKind.PAXOS, RaftConfig.defaults(), n(6), Members.NONE));
+                n(6),
+                new PaxosFixture(EngineKind.PAXOS, RaftConfig.defaults(), n(6), Members.NONE));
         house.cutOff(5, 6);
-        leader.asks(new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(6), ""))));
+        leader.reconfigures(new MembershipChange.AddVoters(new TreeMap<>(Map.of(n(6), ""))));
         house.cutOff(4, 5, 6);
         house.pass(400);
         house.cutOff(4, 5);
         house.pass(100);
 
-        leader.asks(new MembershipChange.Remove(new TreeSet<>(List.of(n(4), n(5)))));
+        leader.reconfigures(new MembershipChange.Remove(new TreeSet<>(List.of(n(4), n(5)))));
         house.until(() -> !leader.status().members().isChanging());
         assertEquals(Set.of(n(1), n(2), n(3), n(6)), leader.status().members().voters());
     }

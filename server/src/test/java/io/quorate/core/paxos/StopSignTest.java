@@ -1,7 +1,7 @@
 package io.quorate.core.paxos;
 
-import static io.quorate.core.paxos.Legislator.n;
-import static io.quorate.core.paxos.Legislator.voters;
+import static io.quorate.core.paxos.PaxosFixture.n;
+import static io.quorate.core.paxos.PaxosFixture.voters;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,9 +14,9 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Refusal;
-import io.quorate.core.engine.Refusal.UnfitChange;
-import io.quorate.core.engine.Refusal.UnfitChange.Problem;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,8 @@ class StopSignTest {
 
     @Test
     void whenThreeVotersBecomeFiveAMajorityBecomesThree() {
-        var house = new Parliament(3, 5);
-        house.at(1).asks(ADD_TWO);
+        var house = new PaxosCluster(3, 5);
+        house.at(1).reconfigures(ADD_TWO);
         house.until(() -> house.at(1).status().members().equals(voters(5)));
         house.cutOff(2, 3);
         assertTrue(house.writes(house.at(1)));
@@ -49,9 +49,9 @@ class StopSignTest {
     }
 
     @Test
-    void aLeaderThatRemovesItselfFinishesThatSlotAndHandsOver() {
-        var house = new Parliament(3, 3);
-        house.at(1).asks(remove(1));
+    void aLeaderThatRemovesItselfFinishesThatSlotAndTransfers() {
+        var house = new PaxosCluster(3, 3);
+        house.at(1).reconfigures(remove(1));
         house.until(() -> !house.at(1).leads());
         assertTrue(Members.of(house.at(1).applied.getLast()).isRemoved(n(1)));
         assertTrue(house.until(() -> house.leader().isPresent()) < 10);
@@ -59,8 +59,8 @@ class StopSignTest {
 
     @Test
     void theNewVotersRestartWithoutTheOldOnes() {
-        var house = new Parliament(1, 2);
-        house.at(1).asks(new MembershipChange.Replace(n(1), n(2), ""));
+        var house = new PaxosCluster(1, 2);
+        house.at(1).reconfigures(new MembershipChange.Replace(n(1), n(2), ""));
         house.until(() -> house.at(1).status().members().isRemoved(n(1)));
         house.cutOff(1);
         house.at(2).restart();
@@ -70,13 +70,13 @@ class StopSignTest {
 
     @Test
     void aRemovedProposerWithOldMembersChoosesNothing() {
-        var house = new Parliament(3, 3);
+        var house = new PaxosCluster(3, 3);
         house.cutOff(3);
-        house.at(1).asks(remove(3));
+        house.at(1).reconfigures(remove(3));
         house.pass(4_000);
         long round = house.at(1).status().round();
         house.cutOff();
-        house.at(3).hears(1, new TakeOver(round));
+        house.at(3).receives(1, new TakeOver(round));
         house.pass(2_000);
         assertEquals(round, house.leader().orElseThrow().status().round());
         assertTrue(house.at(3).effects.contains(new Effect.Note(new Event.Removed(n(1)))));
@@ -85,51 +85,51 @@ class StopSignTest {
     @Test
     void aLeaseIsCountedAnewByNewMembers() {
         RaftConfig leases = RaftConfig.defaults().with(RaftConfig.ReadLease.ON);
-        var house = new Parliament(EngineKind.PAXOS, leases, 3, 3);
+        var house = new PaxosCluster(EngineKind.PAXOS, leases, 3, 3);
         for (int i : List.of(4, 5))
             house.members.put(
                     n(i),
-                    new Legislator(EngineKind.PAXOS, RaftConfig.defaults(), n(i), Members.NONE));
-        Legislator leader = house.at(1);
+                    new PaxosFixture(EngineKind.PAXOS, RaftConfig.defaults(), n(i), Members.NONE));
+        PaxosFixture leader = house.at(1);
         house.cutOff(3);
         house.pass(400);
         leader.takes(new Input.Read(1));
-        assertEquals(1, leader.did(Effect.ServeRead.class).size());
-        leader.asks(ADD_TWO);
+        assertEquals(1, leader.effectsOf(Effect.ServeRead.class).size());
+        leader.reconfigures(ADD_TWO);
         house.until(() -> leader.status().members().equals(voters(5)));
         leader.takes(new Input.Read(2));
-        assertEquals(1, leader.did(Effect.ServeRead.class).size(), "only n2 grants a lease");
+        assertEquals(1, leader.effectsOf(Effect.ServeRead.class).size(), "only n2 grants a lease");
     }
 
     @Test
     void aWriteQuorumThatNoElectionCouldFollowIsRefused() {
-        var house = new Parliament(5, 5);
+        var house = new PaxosCluster(5, 5);
         house.cutOff(4, 5);
         house.pass(400);
-        house.at(1).asks(new MembershipChange.WriteQuorum(2));
+        house.at(1).reconfigures(new MembershipChange.WriteQuorum(2));
         assertEquals(
                 new Refusal.WouldLoseQuorum(),
-                house.at(1).did(Effect.RefuseRequest.class).getLast().refusal());
+                house.at(1).effectsOf(Effect.RefuseRequest.class).getLast().refusal());
         for (int bad : List.of(-1, 1, 4))
             assertEquals(
-                    new MembershipChange.Aim.Unfit(
-                            new UnfitChange(Problem.BAD_WRITE_QUORUM, Optional.empty())),
+                    new MembershipChange.Result.Invalid(
+                            new InvalidChange(Problem.BAD_WRITE_QUORUM, Optional.empty())),
                     new MembershipChange.WriteQuorum(bad).from(voters(5)));
     }
 
     @Test
     void raftRefusesAWriteQuorum() {
-        Legislator leader = new Parliament(EngineKind.RAFT, RaftConfig.defaults(), 5, 5).at(1);
-        leader.asks(new MembershipChange.WriteQuorum(2));
+        PaxosFixture leader = new PaxosCluster(EngineKind.RAFT, RaftConfig.defaults(), 5, 5).at(1);
+        leader.reconfigures(new MembershipChange.WriteQuorum(2));
         assertEquals(
-                new UnfitChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()),
-                leader.did(Effect.RefuseRequest.class).getLast().refusal());
+                new InvalidChange(Problem.QUORUMS_ARE_FIXED, Optional.empty()),
+                leader.effectsOf(Effect.RefuseRequest.class).getLast().refusal());
     }
 
     @Test
-    void aLeaderThatNobodyCouldReplaceDoesNotHandOver() {
-        var house = new Parliament(5, 5);
-        house.at(1).asks(new MembershipChange.WriteQuorum(2));
+    void aLeaderThatNobodyCouldReplaceDoesNotTransfer() {
+        var house = new PaxosCluster(5, 5);
+        house.at(1).reconfigures(new MembershipChange.WriteQuorum(2));
         house.cutOff(4, 5);
         house.pass(400);
         house.at(1).takes(new Input.TransferLeadership(9, Optional.empty()));

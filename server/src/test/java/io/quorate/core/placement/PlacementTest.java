@@ -86,7 +86,7 @@ final class PlacementTest {
     }
 
     @Test
-    void aMemberKeepsItsZoneUntilItTellsAnotherOrLeaves() {
+    void aMemberKeepsItsZoneUntilItReportsAnotherOrLeaves() {
         List<NodeId> all = nodes("a1 b1 c1 d1");
         Zones next = zones(all).updated(all.subList(0, 3), Map.of(all.get(1), "x", all.get(2), ""));
         assertEquals(Set.copyOf(all.subList(0, 2)), next.byNode().keySet());

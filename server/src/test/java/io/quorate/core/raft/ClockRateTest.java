@@ -29,8 +29,9 @@ import java.util.TreeMap;
  */
 class ClockRateTest {
 
-    private static final List<NodeId> ALL = List.of(Servers.n(1), Servers.n(2), Servers.n(3));
-    private static final long MILLISECOND = Servers.MILLISECOND;
+    private static final List<NodeId> ALL =
+            List.of(RaftFixture.n(1), RaftFixture.n(2), RaftFixture.n(3));
+    private static final long MILLISECOND = RaftFixture.MILLISECOND;
     private static final long DEADLINE_MILLIS = 60_000;
 
     private record InTransit(NodeId from, NodeId to, RaftMessage message) {}
@@ -51,7 +52,7 @@ class ClockRateTest {
                 servers.put(
                         id,
                         new SimulatedServer(id, config, members, random, this::send, this::seen));
-                percents.put(id, id.equals(Servers.n(1)) ? percent : othersPercent);
+                percents.put(id, id.equals(RaftFixture.n(1)) ? percent : othersPercent);
             }
             servers.values().forEach(server -> server.start(now(server)));
         }
@@ -122,7 +123,10 @@ class ClockRateTest {
         }
     }
 
-    /** At which index n1 serves a read after n2 or n3 committed a new entry, and the index of that entry. */
+    /**
+     * At which index n1 serves a read after n2 or n3 committed a new entry, and the index of that
+     * entry.
+     */
     private record Read(Optional<Long> servedAt, long news) {}
 
     private static Read readOfDeposed(ReadLease lease, int percent, int othersPercent) {

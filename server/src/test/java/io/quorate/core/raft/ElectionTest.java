@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.n;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.n;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Promise;
 import io.quorate.core.raft.RaftMessage.PreVote;
 import io.quorate.core.raft.RaftMessage.PreVoteReply;
 import io.quorate.core.raft.RaftMessage.RequestVote;
@@ -37,7 +37,7 @@ class ElectionTest {
     /** Section 5.2: "Each server will vote for at most one candidate in a given term." */
     @Test
     void votesForOneCandidateInATermAndOnceTheVoteIsDurable() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         assertEquals(
                 List.of(
                         "note term 2 has no leader",
@@ -50,7 +50,7 @@ class ElectionTest {
     }
 
     /** A server that knew a leader, whose connection closed. */
-    private static Servers afterALeader(Servers server, long term) {
+    private static RaftFixture afterALeader(RaftFixture server, long term) {
         server.receives(3, append(term, 0, 0, 0));
         server.closed(3);
         return server;
@@ -59,7 +59,7 @@ class ElectionTest {
     /** The reply may have been lost: the same candidate is told again. */
     @Test
     void grantsTheSameCandidateAgain() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(2, requestVote(2, 0, 0));
         n1.persisted();
         assertEquals(
@@ -70,7 +70,7 @@ class ElectionTest {
     /** Figure 2: votedFor survives a crash. */
     @Test
     void aRestartedServerKeepsItsVote() {
-        var n1 = Servers.restarted(new Promise(2, Optional.of(n(2))), LogId.NONE);
+        var n1 = RaftFixture.restarted(new HardState(2, Optional.of(n(2))), LogId.NONE);
         assertEquals(
                 List.of("send n3 RequestVoteReply term=2 denied"),
                 n1.receives(3, requestVote(2, 0, 0)));
@@ -81,10 +81,10 @@ class ElectionTest {
 
     /** Figure 2, RequestVote receiver: "Reply false if term < currentTerm". */
     @Test
-    void deniesACandidateOfAPassedTerm() {
+    void deniesACandidateOfAStaleTerm() {
         assertEquals(
                 List.of("send n2 RequestVoteReply term=5 denied"),
-                Servers.follower(5).receives(2, requestVote(4, 0, 0)));
+                RaftFixture.follower(5).receives(2, requestVote(4, 0, 0)));
     }
 
     /**
@@ -94,13 +94,13 @@ class ElectionTest {
      */
     @Test
     void comparesLogsByLastTermThenByLength() {
-        assertTrue(isGranted(Servers.follower(4, 1, 2), requestVote(5, 3, 1)));
-        assertTrue(isGranted(Servers.follower(4, 1, 2), requestVote(5, 2, 2)));
-        assertTrue(!isGranted(Servers.follower(4, 1, 2), requestVote(5, 1, 9)));
-        assertTrue(!isGranted(Servers.follower(4, 1, 2), requestVote(5, 2, 1)));
+        assertTrue(isGranted(RaftFixture.follower(4, 1, 2), requestVote(5, 3, 1)));
+        assertTrue(isGranted(RaftFixture.follower(4, 1, 2), requestVote(5, 2, 2)));
+        assertTrue(!isGranted(RaftFixture.follower(4, 1, 2), requestVote(5, 1, 9)));
+        assertTrue(!isGranted(RaftFixture.follower(4, 1, 2), requestVote(5, 2, 1)));
     }
 
-    private static boolean isGranted(Servers server, RequestVote request) {
+    private static boolean isGranted(RaftFixture server, RequestVote request) {
         return server.receives(2, request).toString().contains("granted");
     }
 
@@ -111,7 +111,7 @@ class ElectionTest {
      */
     @Test
     void aCandidatePersistsItsVoteBeforeItAsks() {
-        var n1 = Servers.follower(1, 1);
+        var n1 = RaftFixture.follower(1, 1);
         n1.ticks(600);
         assertEquals(
                 List.of(
@@ -124,7 +124,7 @@ class ElectionTest {
     /** A candidate's vote for itself counts when its disk holds it, not before. */
     @Test
     void aCandidatesOwnVoteCountsOnceDurable() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.ticks(600);
         n1.receives(2, new PreVoteReply(2, true));
         assertEquals(List.of(), n1.receives(2, new RequestVoteReply(2, true)));
@@ -136,7 +136,7 @@ class ElectionTest {
     /** Section 5.2: "A candidate wins an election if it receives votes from a majority". */
     @Test
     void countsEachVoterOnceInTheRightTermAlone() {
-        var n1 = Servers.of(5, 1);
+        var n1 = RaftFixture.of(5, 1);
         n1.ticks(600);
         n1.receives(2, new PreVoteReply(2, true));
         n1.receives(3, new PreVoteReply(2, true));
@@ -156,7 +156,7 @@ class ElectionTest {
      */
     @Test
     void aCandidateFollowsTheLeaderOfItsTerm() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.ticks(600);
         n1.receives(2, new PreVoteReply(2, true));
         n1.persisted();
@@ -170,7 +170,7 @@ class ElectionTest {
 
     @Test
     void aCandidateWhoseElectionTimesOutKeepsItsVote() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.ticks(600);
         n1.receives(2, new PreVoteReply(2, true));
         n1.persisted();
@@ -183,7 +183,7 @@ class ElectionTest {
     /** Thesis 9.6: a pre-vote changes neither term nor vote, on either side. */
     @Test
     void aPreVoteChangesNothing() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         assertEquals(
                 List.of("send n2 PreVoteReply term=9 granted"), n1.receives(2, preVote(9, 0, 0)));
         assertEquals(1, n1.status().round());
@@ -200,7 +200,7 @@ class ElectionTest {
     /** Thesis 9.6: refused within the election timeout of hearing from a leader, and after not. */
     @Test
     void aPreVoteIsRefusedWhileALeaderIsLive() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(3, append(1, 0, 0, 0));
         assertEquals(
                 List.of("send n2 PreVoteReply term=1 denied"), n1.receives(2, preVote(2, 0, 0)));
@@ -215,7 +215,7 @@ class ElectionTest {
     /** One of three is down, and a pre-vote failed before: a node with a dead leader still wins. */
     @Test
     void aFailedPreVoteDoesNotKeepANodeFromWinningLater() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(3, append(1, 0, 0, 0));
         n1.closed(3);
         n1.ticks(60);
@@ -234,23 +234,25 @@ class ElectionTest {
      */
     @Test
     void aVoteIsRefusedAndTheTermKeptWhileALeaderIsLive() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(3, append(1, 0, 0, 0));
         assertEquals(
                 List.of("send n2 RequestVoteReply term=1 denied"),
                 n1.receives(2, requestVote(9, 0, 0)));
         assertEquals(1, n1.status().round());
-        var leader = Servers.leader(2);
+        var leader = RaftFixture.leader(2);
         assertEquals(
                 List.of("send n2 RequestVoteReply term=2 denied"),
                 leader.receives(2, requestVote(9, 1, 5)));
         assertEquals(Role.LEADER, leader.status().role());
     }
 
-    /** Only a node that saw its leader's connection close drops its stickiness, and campaigns soon. */
+    /**
+     * Only a node that saw its leader's connection close drops its stickiness, and campaigns soon.
+     */
     @Test
     void aClosedConnectionFromTheLeaderStartsAPreVoteSoon() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(3, append(1, 0, 0, 0));
         assertEquals(List.of(), n1.closed(2));
         assertEquals(List.of(), n1.ticks(60));
@@ -269,7 +271,7 @@ class ElectionTest {
     /** The connection broke and came back: the leader's next message ends the matter. */
     @Test
     void aLeaderHeardAgainAfterAClosedConnectionIsFollowedOn() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(3, append(1, 0, 0, 0));
         n1.closed(3);
         n1.receives(3, append(1, 0, 0, 0));
@@ -280,9 +282,9 @@ class ElectionTest {
     /** Messages that no candidate sends. */
     @Test
     void forgedRequestsForVotesAreDropped() {
-        assertMalformed(Servers.follower(1), 2, requestVote(2, 2, 1));
-        assertMalformed(Servers.follower(1), 2, requestVote(2, 1, -1));
-        assertMalformed(Servers.follower(1), 1, requestVote(2, 0, 0));
+        assertMalformed(RaftFixture.follower(1), 2, requestVote(2, 2, 1));
+        assertMalformed(RaftFixture.follower(1), 2, requestVote(2, 1, -1));
+        assertMalformed(RaftFixture.follower(1), 1, requestVote(2, 0, 0));
     }
 
     /**
@@ -295,10 +297,10 @@ class ElectionTest {
                 List.of(
                         "persist #1 promise=2/n7",
                         "once #1 send n7 RequestVoteReply term=2 granted"),
-                Servers.follower(1).receives(7, requestVote(2, 0, 0)));
+                RaftFixture.follower(1).receives(7, requestVote(2, 0, 0)));
     }
 
-    private static void assertMalformed(Servers server, int from, RaftMessage message) {
+    private static void assertMalformed(RaftFixture server, int from, RaftMessage message) {
         List<String> effects = server.receives(from, message);
         assertEquals(1, effects.size());
         assertTrue(effects.getFirst().startsWith("note malformed message from n" + from));
@@ -307,7 +309,7 @@ class ElectionTest {
     /** It tells callers who leads: they would wait for one that is gone. */
     @Test
     void aLearnerForgetsALeaderThatIsSilent() {
-        var n3 = Servers.learner(1, 1);
+        var n3 = RaftFixture.learner(1, 1);
         n3.receives(2, append(1, 1, 1, 0));
         assertEquals(List.of(), n3.ticks(299));
         assertEquals(List.of("note term 1 has no leader"), n3.ticks(301));
@@ -321,8 +323,8 @@ class ElectionTest {
      * it may have been made a voter by an entry that it has not got yet, and be needed.
      */
     @Test
-    void aLearnerDoesNotCampaignButAnswersAsAVoterWould() {
-        var n3 = Servers.learner(1, 1);
+    void aLearnerDoesNotCampaignButRespondsAsAVoterWould() {
+        var n3 = RaftFixture.learner(1, 1);
         assertEquals(List.of(), n3.ticks(10_000));
         assertEquals(
                 List.of(
@@ -337,13 +339,13 @@ class ElectionTest {
     void aFutureVoterThatBlocksAnElectionLeadsUntilTheVotersHaveItsEntry() {
         Members before =
                 Members.withoutAddresses(
-                        List.of(Servers.n(2), Servers.n(3), Servers.n(4)), List.of());
+                        List.of(RaftFixture.n(2), RaftFixture.n(3), RaftFixture.n(4)), List.of());
         var n1 =
-                Servers.restarted(
-                        new Promise(3, Optional.empty()),
+                RaftFixture.restarted(
+                        new HardState(3, Optional.empty()),
                         LogId.NONE,
                         before.entry(1, 1),
-                        before.towards(Servers.target(1, 2, 3, 4)).entry(1, 2),
+                        before.towards(RaftFixture.target(1, 2, 3, 4)).entry(1, 2),
                         Entry.noOp(3, 3));
         n1.receives(4, append(3, 3, 3, 2));
         n1.applied(2);
@@ -361,7 +363,7 @@ class ElectionTest {
     /** Section 5.2: "Raft uses randomized election timeouts"; and T at least. */
     @Test
     void electionTimeoutsAreRandomBetweenTAndTwoT() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(2, append(1, 0, 0, 0));
         assertEquals(List.of(), n1.ticks(299));
         assertEquals(4, n1.ticks(301).size() - 1);
@@ -370,12 +372,12 @@ class ElectionTest {
     /** Only a vote that is given postpones a node's own election, never one that is refused. */
     @Test
     void aRefusedCandidateDoesNotPostponeAnElection() {
-        var n1 = Servers.follower(2, 2);
+        var n1 = RaftFixture.follower(2, 2);
         n1.ticks(290);
         n1.receives(2, requestVote(3, 1, 1));
         n1.persisted();
         assertTrue(n1.ticks(310).contains("send n2 PreVote term=4 last=2/1"));
-        var voter = Servers.follower(2, 2);
+        var voter = RaftFixture.follower(2, 2);
         voter.ticks(290);
         voter.receives(2, requestVote(3, 2, 1));
         voter.persisted();
@@ -384,9 +386,9 @@ class ElectionTest {
 
     /** The log cannot know more terms than were promised: the promise is written first. */
     @Test
-    void aLogBeyondThePromisedTermIsDamage() {
+    void aLogBeyondTheDurableTermIsCorrupt() {
         assertThrows(
                 InvariantViolation.class,
-                () -> Servers.restarted(Promise.NONE, LogId.NONE, Entry.noOp(1, 1)));
+                () -> RaftFixture.restarted(HardState.NONE, LogId.NONE, Entry.noOp(1, 1)));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
+import static io.quorate.core.raft.RaftFixture.append;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,10 +29,10 @@ class LeadershipTest {
 
     /** Thesis 6.2: without a quorum's responses for an election timeout a leader steps down. */
     @Test
-    void aLeaderThatNoQuorumAnswersStepsDown() {
-        var n1 = Servers.leader(2);
+    void aLeaderWithoutAnActiveQuorumStepsDown() {
+        var n1 = RaftFixture.leader(2);
         n1.ticks(200);
-        n1.receives(2, Servers.matched(2, 1));
+        n1.receives(2, RaftFixture.matched(2, 1));
         n1.ticks(299);
         assertEquals(Role.LEADER, n1.status().role());
         assertEquals(
@@ -47,17 +47,20 @@ class LeadershipTest {
     /** A leader that steps down keeps the vote that it gave itself. */
     @Test
     void aLeaderThatStepsDownKeepsItsVoteInTheTerm() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.ticks(300);
         assertEquals(
                 List.of("send n2 RequestVoteReply term=2 denied"),
                 n1.receives(2, requestVote(2, 1, 9)));
     }
 
-    /** A node to which it could not transfer leadership may still be elected by nodes that it cannot reach. */
+    /**
+     * A node to which it could not transfer leadership may still be elected by nodes that it cannot
+     * reach.
+     */
     @Test
     void aLeaderThatResignsLetsTheOthersGoFirst() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         assertEquals(
                 List.of(
                         "note stepped down in term 2: nobody took over from it",
@@ -71,7 +74,7 @@ class LeadershipTest {
 
     @Test
     void aLeaderWithoutWhomTheOthersCannotDecideDoesNotResign() {
-        var n1 = Servers.of(2, 1).elected();
+        var n1 = RaftFixture.of(2, 1).elected();
         assertEquals(List.of(), n1.resigns());
         assertEquals(Role.LEADER, n1.status().role());
     }
@@ -79,11 +82,11 @@ class LeadershipTest {
     /** A leader whose disk stalls is in the others' way: nothing commits, yet heartbeats go on. */
     @Test
     void aLeaderWhoseDiskStallsStepsDownAndDoesNotCampaignMeanwhile() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.proposes("x");
         for (int i = 0; i < 6; i++) {
             n1.ticks(100);
-            n1.receives(2, Servers.matched(2, 1));
+            n1.receives(2, RaftFixture.matched(2, 1));
         }
         assertEquals(Role.LEADER, n1.status().role());
         assertTrue(n1.ticks(1).contains("note stepped down in term 2: its disk does not answer"));
@@ -95,7 +98,7 @@ class LeadershipTest {
     /** Responses that waited during a pause do not show that nobody was elected meanwhile. */
     @Test
     void aLeaderThatWasPausedStepsDownWhateverComesFirst() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.passes(301);
         assertEquals(
                 List.of(
@@ -103,7 +106,7 @@ class LeadershipTest {
                         "note FOLLOWER in term 2",
                         "note term 2 has no leader",
                         "abandoned"),
-                n1.receives(2, Servers.matched(2, 1)));
+                n1.receives(2, RaftFixture.matched(2, 1)));
     }
 
     /** Figure 2: "If RPC request or response contains term T > currentTerm". */
@@ -115,7 +118,7 @@ class LeadershipTest {
                         new RequestVoteReply(9, false),
                         AppendEntriesReply.rejection(9, 0, 0, LogId.NONE),
                         new RaftMessage.ReadIndexReply(9, 1, false, 0))) {
-            var n1 = Servers.leader(2);
+            var n1 = RaftFixture.leader(2);
             n1.receives(2, reply);
             assertEquals(9, n1.status().round(), reply.toString());
             assertEquals(Role.FOLLOWER, n1.status().role(), reply.toString());
@@ -127,23 +130,23 @@ class LeadershipTest {
     void aServerInALaterTermTellsTheLeaderSo() {
         assertEquals(
                 List.of("send n2 AppendEntriesReply term=5 rejected=0 agree<=0/0"),
-                Servers.follower(5).receives(2, append(4, 0, 0, 0)));
+                RaftFixture.follower(5).receives(2, append(4, 0, 0, 0)));
     }
 
     /** Section 5.2: "at most one leader can be elected in a given term"; two mean corruption. */
     @Test
     void twoLeadersOfATermHaltTheServer() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(2, append(2, 0, 0, 0));
         assertThrows(InvariantViolation.class, () -> n1.receives(3, append(2, 0, 0, 0)));
-        var leader = Servers.leader(2);
+        var leader = RaftFixture.leader(2);
         assertThrows(InvariantViolation.class, () -> leader.receives(3, append(2, 0, 0, 0)));
     }
 
     /** A cluster of one elects itself, and commits an entry of its term before it serves a read. */
     @Test
     void aServerAloneElectsItselfAndCommitsBeforeItServes() {
-        var n1 = Servers.of(1, 1, 1);
+        var n1 = RaftFixture.of(1, 1, 1);
         assertEquals(
                 List.of(
                         "note campaign for term 2: no leader was heard of",
@@ -164,7 +167,7 @@ class LeadershipTest {
     /** A forged term cannot use up the terms. */
     @Test
     void anAbsurdTermIsDropped() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         assertEquals(
                 List.of(
                         "note malformed message from n2: term 9223372036854775807 is absurd in"

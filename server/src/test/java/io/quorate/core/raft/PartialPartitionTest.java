@@ -38,7 +38,7 @@ class PartialPartitionTest {
 
         Network(int size) {
             var ids = new TreeSet<NodeId>();
-            for (int i = 1; i <= size; i++) ids.add(Servers.n(i));
+            for (int i = 1; i <= size; i++) ids.add(RaftFixture.n(i));
             for (NodeId id : ids) {
                 servers.put(
                         id,
@@ -137,7 +137,7 @@ class PartialPartitionTest {
         var links = new ArrayList<String>();
         for (int i = 1; i <= size; i++) {
             for (int j = i + 1; j <= size; j++) {
-                links.add(Network.link(Servers.n(i), Servers.n(j)));
+                links.add(Network.link(RaftFixture.n(i), RaftFixture.n(j)));
             }
         }
         return links;

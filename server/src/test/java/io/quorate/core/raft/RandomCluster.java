@@ -21,24 +21,25 @@ import java.util.TreeSet;
 /**
  * One random run: servers over a network that loses, delays, repeats, reorders and cuts messages,
  * with crashes that lose what is not durable. How much of each is drawn from the seed too. After
- * every event the {@link Properties} are checked; then everything heals, and progress is demanded.
+ * every event the {@link SafetyProperties} are checked; then everything heals, and progress is
+ * demanded.
  */
 final class RandomCluster {
 
     private static final long MILLISECOND = 1_000_000;
     private static final int EVENTS = 4_000;
 
-    private sealed interface Happening {
-        record Deliver(NodeId from, NodeId to, RaftMessage message) implements Happening {}
+    private sealed interface Action {
+        record Deliver(NodeId from, NodeId to, RaftMessage message) implements Action {}
 
-        record Tick(NodeId node) implements Happening {}
+        record Tick(NodeId node) implements Action {}
 
-        record DiskAnswers(NodeId node, int life) implements Happening {}
+        record DiskCompletes(NodeId node, int incarnation) implements Action {}
 
-        record Starts(NodeId node) implements Happening {}
+        record Starts(NodeId node) implements Action {}
     }
 
-    private record Scheduled(long atNanos, long order, Happening happening)
+    private record Scheduled(long atNanos, long order, Action action)
             implements Comparable<Scheduled> {
         @Override
         public int compareTo(Scheduled other) {
@@ -50,11 +51,11 @@ final class RandomCluster {
     private final SplittableRandom random;
     private final SplittableRandom network;
     private final TreeMap<NodeId, SimulatedServer> servers = new TreeMap<>();
-    private final TreeMap<NodeId, Integer> lives = new TreeMap<>();
+    private final TreeMap<NodeId, Integer> incarnations = new TreeMap<>();
     private final PriorityQueue<Scheduled> schedule = new PriorityQueue<>();
     private final TreeSet<String> cutLinks = new TreeSet<>();
-    private final Properties properties;
-    private final Churn churn;
+    private final SafetyProperties properties;
+    private final MembershipChurn churn;
     private final TreeMap<String, Long> readFloors = new TreeMap<>();
 
     private final double loss;
@@ -72,24 +73,24 @@ final class RandomCluster {
     private long order;
     private boolean isHealed;
     private long commands;
-    private int mended;
+    private int repaired;
 
     /** Three or five servers, always the same. */
     RandomCluster(long seed) {
-        this(seed, Churn.NONE, 0);
+        this(seed, MembershipChurn.NONE, 0);
     }
 
     /** Servers that come and go. */
-    RandomCluster(long seed, Churn churn) {
+    RandomCluster(long seed, MembershipChurn churn) {
         this(seed, churn, 0);
     }
 
     /** The same servers, whose disks lose records when they crash: a minority's at a time. */
     static RandomCluster withHoles(long seed) {
-        return new RandomCluster(seed, Churn.NONE, 0.5);
+        return new RandomCluster(seed, MembershipChurn.NONE, 0.5);
     }
 
-    private RandomCluster(long seed, Churn churn, double hole) {
+    private RandomCluster(long seed, MembershipChurn churn, double hole) {
         this.churn = churn;
         this.hole = hole;
         random = new SplittableRandom(seed);
@@ -109,10 +110,10 @@ final class RandomCluster {
         var bounds = random.nextBoolean() ? RaftConfig.defaults() : tightConfig();
         var config = bounds.with(ReadLease.values()[random.nextInt(2)]);
         Members first = Members.withoutAddresses(ids, List.of());
-        properties = new Properties(first);
+        properties = new SafetyProperties(first);
         for (NodeId id : ids) servers.put(id, server(id, config, first));
         for (NodeId id : churn.laterIds()) servers.put(id, server(id, config, Members.NONE));
-        for (NodeId id : servers.keySet()) lives.put(id, 0);
+        for (NodeId id : servers.keySet()) incarnations.put(id, 0);
     }
 
     private SimulatedServer server(NodeId id, RaftConfig config, Members first) {
@@ -151,51 +152,53 @@ final class RandomCluster {
     private void begin(SimulatedServer server) {
         server.start(nowNanos);
         scheduleDisk(server);
-        after(MILLISECOND * 2, new Happening.Tick(server.id));
+        after(MILLISECOND * 2, new Action.Tick(server.id));
     }
 
-    private void after(long nanos, Happening happening) {
-        schedule.add(new Scheduled(nowNanos + nanos, order++, happening));
+    private void after(long nanos, Action action) {
+        schedule.add(new Scheduled(nowNanos + nanos, order++, action));
     }
 
     private void next() {
         Scheduled scheduled = schedule.remove();
         nowNanos = Math.max(nowNanos, scheduled.atNanos());
-        long pauseEnds = pausedUntil.getOrDefault(whose(scheduled.happening()), 0L);
+        long pauseEnds = pausedUntil.getOrDefault(whose(scheduled.action()), 0L);
         if (pauseEnds > nowNanos) {
             // What comes during a pause comes right after it, in any order.
             long jitter = random.nextLong(MILLISECOND);
-            after(pauseEnds - nowNanos + jitter, scheduled.happening());
+            after(pauseEnds - nowNanos + jitter, scheduled.action());
             return;
         }
-        switch (scheduled.happening()) {
-            case Happening.Deliver(NodeId from, NodeId to, RaftMessage message) -> {
+        switch (scheduled.action()) {
+            case Action.Deliver(NodeId from, NodeId to, RaftMessage message) -> {
                 if (!isCut(from, to)) turn(servers.get(to), new Input.Received(from, message));
             }
-            case Happening.Tick(NodeId node) -> {
+            case Action.Tick(NodeId node) -> {
                 turn(servers.get(node), new Input.Tick());
-                after(1 + random.nextLong(tickMaxNanos), scheduled.happening());
+                after(1 + random.nextLong(tickMaxNanos), scheduled.action());
             }
-            case Happening.DiskAnswers(NodeId node, int life) -> {
+            case Action.DiskCompletes(NodeId node, int incarnation) -> {
                 SimulatedServer server = servers.get(node);
-                if (server.isUp() && lives.get(node) == life && server.pendingWrites() > 0) {
+                if (server.isUp()
+                        && incarnations.get(node) == incarnation
+                        && server.pendingWrites() > 0) {
                     server.persistNext(nowNanos);
                     if (server.pendingWrites() > 0) scheduleDisk(server);
                 }
             }
-            case Happening.Starts(NodeId node) -> {
+            case Action.Starts(NodeId node) -> {
                 if (!servers.get(node).isUp()) begin(servers.get(node));
             }
         }
         properties.check(servers.values());
     }
 
-    private static NodeId whose(Happening happening) {
-        return switch (happening) {
-            case Happening.Deliver(NodeId from, NodeId to, RaftMessage message) -> to;
-            case Happening.Tick(NodeId node) -> node;
-            case Happening.DiskAnswers(NodeId node, int life) -> node;
-            case Happening.Starts(NodeId node) -> node;
+    private static NodeId whose(Action action) {
+        return switch (action) {
+            case Action.Deliver(NodeId from, NodeId to, RaftMessage message) -> to;
+            case Action.Tick(NodeId node) -> node;
+            case Action.DiskCompletes(NodeId node, int incarnation) -> node;
+            case Action.Starts(NodeId node) -> node;
         };
     }
 
@@ -212,15 +215,15 @@ final class RandomCluster {
 
     private void scheduleDisk(SimulatedServer server) {
         long delay = isHealed ? MILLISECOND : random.nextLong(diskMaxNanos) + 1;
-        after(delay, new Happening.DiskAnswers(server.id, lives.get(server.id)));
+        after(delay, new Action.DiskCompletes(server.id, incarnations.get(server.id)));
     }
 
     private void send(NodeId from, NodeId to, RaftMessage message) {
         if (isCut(from, to) || (!isHealed && network.nextDouble() < loss)) return;
         long delayMax = isHealed ? MILLISECOND : delayMaxNanos;
-        after(network.nextLong(delayMax) + 1, new Happening.Deliver(from, to, message));
+        after(network.nextLong(delayMax) + 1, new Action.Deliver(from, to, message));
         if (!isHealed && network.nextDouble() < repeat) {
-            after(network.nextLong(3 * delayMax) + 1, new Happening.Deliver(from, to, message));
+            after(network.nextLong(3 * delayMax) + 1, new Action.Deliver(from, to, message));
         }
     }
 
@@ -250,29 +253,29 @@ final class RandomCluster {
     }
 
     private void crash(SimulatedServer server) {
-        lives.merge(server.id, 1, Integer::sum);
+        incarnations.merge(server.id, 1, Integer::sum);
         readFloors.keySet().removeIf(key -> key.startsWith(server.id + "/"));
         server.crash(random.nextLong(server.applied.size() + 1));
         if (hole > 0 && mayLose(server) && random.nextDouble() < hole) server.loseRecords();
         properties.crashed(server);
         schedule.removeIf(
                 scheduled ->
-                        scheduled.happening() instanceof Happening.Tick(NodeId node)
+                        scheduled.action() instanceof Action.Tick(NodeId node)
                                 && node.equals(server.id));
-        after(MILLISECOND * (1 + random.nextInt(2_000)), new Happening.Starts(server.id));
+        after(MILLISECOND * (1 + random.nextInt(2_000)), new Action.Starts(server.id));
     }
 
     private boolean mayLose(SimulatedServer server) {
         long others =
                 servers.values().stream()
-                        .filter(other -> other != server && other.isMending())
+                        .filter(other -> other != server && other.isRepairing())
                         .count();
         return 2 * (others + 1) < servers.size();
     }
 
     /** How often a server was repaired. */
-    int mended() {
-        return mended;
+    int repaired() {
+        return repaired;
     }
 
     /** Cuts one link, in one direction, or all links of a node, in one direction or both. */
@@ -308,11 +311,11 @@ final class RandomCluster {
     private void observe(SimulatedServer server, Effect effect) {
         properties.observe(server, effect);
         churn.observe(server.id, effect);
-        if (effect instanceof Effect.Note(Event.Mended _)) mended++;
+        if (effect instanceof Effect.Note(Event.Repaired _)) repaired++;
         if (effect instanceof Effect.ServeRead(long ticket, long index)) {
             Long floor = readFloors.remove(server.id + "/" + ticket);
-            Properties.require(floor != null, "%s answers read %s twice", server.id, ticket);
-            Properties.require(
+            SafetyProperties.require(floor != null, "%s answers read %s twice", server.id, ticket);
+            SafetyProperties.require(
                     index >= floor,
                     "%s serves read %s at %s, but %s was committed before it came",
                     server.id,
@@ -320,7 +323,7 @@ final class RandomCluster {
                     index,
                     floor);
         } else if (effect instanceof Effect.RefuseRead(long ticket, var refusal)) {
-            Properties.require(
+            SafetyProperties.require(
                     readFloors.remove(server.id + "/" + ticket) != null,
                     "%s answers read %s twice: %s",
                     server.id,
@@ -341,7 +344,8 @@ final class RandomCluster {
         Bytes last = Bytes.utf8("the last command");
         long proposedAt = 0;
         for (int i = 0; i % 32 != 0 || !isAppliedEverywhere(last); i++) {
-            Properties.require(nowNanos < deadline, "no progress after healing: %s", statuses());
+            SafetyProperties.require(
+                    nowNanos < deadline, "no progress after healing: %s", statuses());
             if (nowNanos - proposedAt > 1_000 * MILLISECOND) {
                 proposedAt = nowNanos;
                 for (SimulatedServer server : servers.values()) {
@@ -353,11 +357,11 @@ final class RandomCluster {
             }
             next();
         }
-        Properties.require(readsAreAnswered(), "reads without an answer: %s", readFloors);
+        SafetyProperties.require(allReadsComplete(), "reads without an answer: %s", readFloors);
     }
 
     /** Every read gets a response, if only a refusal, an election timeout after the last pause. */
-    private boolean readsAreAnswered() {
+    private boolean allReadsComplete() {
         long deadline = nowNanos + 3_000 * MILLISECOND;
         while (!readFloors.isEmpty() && nowNanos < deadline) next();
         return readFloors.isEmpty();

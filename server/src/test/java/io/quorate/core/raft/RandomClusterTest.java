@@ -38,7 +38,7 @@ class RandomClusterTest {
         int transferred = 0;
         int seeds = Integer.getInteger("raft.seeds", SEEDS);
         for (long seed = 1; seed <= seeds; seed++) {
-            Churn churn = runChanging(seed);
+            MembershipChurn churn = runChanging(seed);
             reconfigured += churn.reconfigured();
             transferred += churn.transferred();
         }
@@ -48,16 +48,16 @@ class RandomClusterTest {
 
     /** The same servers, with disks that lose what was written. */
     @Test
-    void serversThatLoseRecordsKeepThePropertiesAndAreMended() {
+    void serversThatLoseRecordsKeepThePropertiesAndAreRepaired() {
         String only = System.getProperty("raft.seed");
         if (only != null) {
             runWithHoles(Long.parseLong(only));
             return;
         }
-        int mended = 0;
+        int repaired = 0;
         int seeds = Integer.getInteger("raft.seeds", SEEDS);
-        for (long seed = 1; seed <= seeds; seed++) mended += runWithHoles(seed);
-        assertTrue(mended > seeds, mended + " mended in " + seeds + " runs");
+        for (long seed = 1; seed <= seeds; seed++) repaired += runWithHoles(seed);
+        assertTrue(repaired > seeds, repaired + " mended in " + seeds + " runs");
     }
 
     private static int runWithHoles(long seed) {
@@ -67,11 +67,11 @@ class RandomClusterTest {
         } catch (AssertionError | InvariantViolation | RuntimeException e) {
             fail("seed " + seed + "; replay: mvn verify -Draft.seed=" + seed, e);
         }
-        return cluster.mended();
+        return cluster.repaired();
     }
 
-    private static Churn runChanging(long seed) {
-        var churn = new Churn(6);
+    private static MembershipChurn runChanging(long seed) {
+        var churn = new MembershipChurn(6);
         try {
             new RandomCluster(seed, churn).run();
         } catch (AssertionError | InvariantViolation | RuntimeException e) {

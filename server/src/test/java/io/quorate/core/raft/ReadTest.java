@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.matched;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,8 +25,8 @@ class ReadTest {
     }
 
     /** A leader of term 2 whose first entry is committed and applied. */
-    private static Servers leader() {
-        var n1 = Servers.leader(2);
+    private static RaftFixture leader() {
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.receives(3, matched(2, 1));
         n1.applied(1);
@@ -42,7 +42,7 @@ class ReadTest {
     /** Thesis 6.4, step 1: the leader's first entry of its term must be committed. */
     @Test
     void aReadWaitsForTheTermsFirstCommit() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         assertEquals(List.of(), n1.reads(1));
         List<String> effects = n1.receives(2, matched(2, 1));
         assertEquals("send n2 AppendEntries term=2 prev=2/1 commit=1 round=1", effects.getFirst());
@@ -85,7 +85,7 @@ class ReadTest {
     /** One response of five is no quorum; learners' responses never count. */
     @Test
     void aRoundNeedsAQuorumOfVoters() {
-        var n1 = Servers.of(5, 1).elected5();
+        var n1 = RaftFixture.of(5, 1).elected5();
         n1.reads(1);
         assertEquals(List.of(), n1.receives(2, echo(2, 1)));
         assertEquals(List.of(), n1.receives(2, echo(2, 1)));
@@ -107,8 +107,8 @@ class ReadTest {
      * restart it counts rounds anew: the echo would confirm rounds that it has yet to begin.
      */
     @Test
-    void anAnswerToAPassedTermEchoesNoRound() {
-        var n1 = Servers.follower(3);
+    void aResponseToAStaleTermEchoesNoRound() {
+        var n1 = RaftFixture.follower(3);
         n1.receives(2, append(3, 0, 0, 0));
         assertEquals(
                 List.of("send n2 AppendEntriesReply term=3 rejected=0 agree<=0/0"),
@@ -167,7 +167,7 @@ class ReadTest {
     /** Thesis 6.4: "a follower ... would need to ask the leader for a current readIndex". */
     @Test
     void aFollowerAsksItsLeaderAndServesTheReadItself() {
-        var n1 = Servers.follower(2);
+        var n1 = RaftFixture.follower(2);
         n1.receives(2, append(2, 0, 0, 0));
         long context = contextOf(n1.run(new Input.Read(4), new Input.Read(5)));
         assertEquals(
@@ -183,10 +183,12 @@ class ReadTest {
         return Long.parseLong(effects.getFirst().substring(prefix.length()));
     }
 
-    /** Each request has a context of its own: an older response is never taken for a newer one's. */
+    /**
+     * Each request has a context of its own: an older response is never taken for a newer one's.
+     */
     @Test
-    void anAnswerToAnotherRequestServesNothing() {
-        var n1 = Servers.follower(2);
+    void aResponseToAnotherRequestServesNothing() {
+        var n1 = RaftFixture.follower(2);
         n1.receives(2, append(2, 0, 0, 0));
         long first = contextOf(n1.reads(1));
         long second = contextOf(n1.reads(2));
@@ -200,7 +202,7 @@ class ReadTest {
     /** A follower refuses what its leader cannot confirm, or does not respond in time. */
     @Test
     void aFollowerRefusesWhatIsNotConfirmed() {
-        var n1 = Servers.follower(2);
+        var n1 = RaftFixture.follower(2);
         assertEquals(List.of("refuse read 1 NotLeader"), n1.reads(1));
         n1.receives(2, append(2, 0, 0, 0));
         long context = contextOf(n1.reads(2));
@@ -230,7 +232,7 @@ class ReadTest {
     void onlyALeaderConfirmsAnIndexForOthers() {
         assertEquals(
                 List.of("send n2 ReadIndexReply term=2 context=8 not confirmed"),
-                Servers.follower(2).receives(2, new ReadIndex(2, 8)));
+                RaftFixture.follower(2).receives(2, new ReadIndex(2, 8)));
         var n1 = leader();
         assertEquals(round(1), n1.receives(2, new ReadIndex(2, 8)));
         assertEquals(
@@ -243,10 +245,10 @@ class ReadTest {
 
     /** A round asks who leads, not what is durable: its response does not wait for the disk. */
     @Test
-    void aFollowerAnswersARoundBeforeItsDiskDoes() {
-        var n1 = Servers.follower(2, 1);
+    void aFollowerEchoesARoundBeforeItsFsync() {
+        var n1 = RaftFixture.follower(2, 1);
         n1.receives(2, append(2, 1, 1, 0));
-        var message = new AppendEntries(2, new LogId(1, 1), Servers.entries(1, 2), 0, 5, 0);
+        var message = new AppendEntries(2, new LogId(1, 1), RaftFixture.entries(1, 2), 0, 5, 0);
         assertEquals(
                 List.of(
                         "send n2 AppendEntriesReply term=2 match=1 round=5",
@@ -257,8 +259,8 @@ class ReadTest {
 
     /** In a term that is not durable yet no response is sent before the fsync. */
     @Test
-    void aFollowerAnswersNothingInATermThatIsNotDurable() {
-        var n1 = Servers.follower(1);
+    void aFollowerDoesNotRespondInATermThatIsNotDurable() {
+        var n1 = RaftFixture.follower(1);
         var message = new AppendEntries(2, LogId.NONE, List.of(), 0, 5, 0);
         assertEquals(
                 List.of(

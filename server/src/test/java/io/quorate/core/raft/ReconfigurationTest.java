@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.matched;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 import io.quorate.core.raft.RaftMessage.PreVote;
@@ -27,11 +27,12 @@ import java.util.Optional;
 class ReconfigurationTest {
 
     private static final Members THREE =
-            Members.withoutAddresses(List.of(Servers.n(1), Servers.n(2), Servers.n(3)), List.of());
+            Members.withoutAddresses(
+                    List.of(RaftFixture.n(1), RaftFixture.n(2), RaftFixture.n(3)), List.of());
 
     /** n1 leads in term 2, and has committed and applied its first entry. */
-    private static Servers leader() {
-        var n1 = Servers.leader(2);
+    private static RaftFixture leader() {
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.receives(3, matched(2, 1));
         n1.applied(1);
@@ -39,7 +40,7 @@ class ReconfigurationTest {
     }
 
     private static Members joint(int... voters) {
-        return THREE.towards(Servers.target(voters)).joint();
+        return THREE.towards(RaftFixture.target(voters)).joint();
     }
 
     private static AppendEntries carrying(long term, Entry... entries) {
@@ -53,13 +54,13 @@ class ReconfigurationTest {
      */
     @Test
     void noChangeBeginsBeforeAnEntryOfTheTermIsCommitted() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         assertEquals(List.of("refuse 77 LeadershipNotBegun"), n1.reconfigures(1, 2));
     }
 
     @Test
-    void whoDoesNotLeadChangesNothing() {
-        assertEquals(List.of("refuse 77 NotLeader"), Servers.follower(1).reconfigures(1, 2));
+    void onlyALeaderChangesTheMembership() {
+        assertEquals(List.of("refuse 77 NotLeader"), RaftFixture.follower(1).reconfigures(1, 2));
     }
 
     /** Pitfall 94. */
@@ -80,13 +81,13 @@ class ReconfigurationTest {
         n1.persisted();
         assertTrue(n1.receives(2, matched(2, 2)).contains("reconfigured 77 at 2"));
         Members now = n1.status().members();
-        assertEquals("host3:7201", now.find(Servers.n(3)).orElseThrow().address());
+        assertEquals("host3:7201", now.find(RaftFixture.n(3)).orElseThrow().address());
         assertFalse(now.isChanging());
         assertEquals(List.of("refuse 77 CHANGES_NOTHING"), n1.moves(3, "host3:7201"));
     }
 
     @Test
-    void aTargetThatMakesNoSenseIsRefused() {
+    void anInvalidTargetIsRefused() {
         var n1 = leader();
         assertEquals(List.of("refuse 77 NO_VOTER_LEFT"), n1.reconfigures());
         assertEquals(List.of("refuse 77 CHANGES_NOTHING"), n1.reconfigures(1, 2, 3));
@@ -140,7 +141,7 @@ class ReconfigurationTest {
     /** Section 6: "a server always uses the latest configuration in its log". */
     @Test
     void aMembershipCountsWhenAppendedAndNoMoreWhenTruncated() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(2, carrying(1, joint(2, 3).entry(1, 1)));
         assertTrue(n1.status().members().isJoint());
         n1.receives(3, append(2, 0, 0, 0, 2));
@@ -150,11 +151,11 @@ class ReconfigurationTest {
     @Test
     void aRestartFindsTheMembershipInItsLog() {
         var recovered =
-                new Recovered(
-                        new Promise(1, Optional.empty()),
+                new RecoveredState(
+                        new HardState(1, Optional.empty()),
                         LogId.NONE,
                         List.of(joint(1, 2).entry(1, 1), joint(1, 2).settled().entry(1, 2)));
-        var n1 = Servers.restarted(recovered);
+        var n1 = RaftFixture.restarted(recovered);
         assertEquals(joint(1, 2).settled(), n1.status().members());
     }
 
@@ -199,7 +200,7 @@ class ReconfigurationTest {
     /** Thesis 4.2.2: it may be the only one whom the others can elect. */
     @Test
     void aVoterThatAnUncommittedEntryRemovesStillCampaigns() {
-        var n1 = Servers.follower(1);
+        var n1 = RaftFixture.follower(1);
         n1.receives(2, carrying(1, joint(2, 3).entry(1, 1), joint(2, 3).settled().entry(1, 2)));
         n1.persisted();
         assertTrue(n1.ticks(600).contains("send n2 PreVote term=2 last=1/2"));
@@ -211,12 +212,12 @@ class ReconfigurationTest {
     /** A restart forgets what was committed; the membership before the last one surely is. */
     @Test
     void aVoterThatAnUncommittedEntryRemovesStillCampaignsAfterARestart() {
-        Members alone = Members.withoutAddresses(List.of(Servers.n(4)), List.of());
-        Members joint = alone.towards(Servers.target(5)).joint();
+        Members alone = Members.withoutAddresses(List.of(RaftFixture.n(4)), List.of());
+        Members joint = alone.towards(RaftFixture.target(5)).joint();
         var n4 =
-                Servers.addedAndRestarted(
-                        new Recovered(
-                                new Promise(1, Optional.empty()),
+                RaftFixture.addedAndRestarted(
+                        new RecoveredState(
+                                new HardState(1, Optional.empty()),
                                 LogId.NONE,
                                 List.of(
                                         alone.entry(1, 1),
@@ -227,8 +228,8 @@ class ReconfigurationTest {
 
     /** Pitfall 97: it hears that it was removed, and moves nobody's term. */
     @Test
-    void aRemovedServerIsToldAndNotHeard() {
-        var n1 = Servers.follower(1);
+    void aRemovedServerIsNotifiedAndIgnored() {
+        var n1 = RaftFixture.follower(1);
         Members without3 = joint(1, 2).settled();
         n1.receives(2, carrying(1, joint(1, 2).entry(1, 1), without3.entry(1, 2)));
         n1.receives(2, append(1, 1, 2, 2));
@@ -244,8 +245,8 @@ class ReconfigurationTest {
     }
 
     @Test
-    void whoeverIsToldThatItWasRemovedCampaignsNoMore() {
-        var n1 = Servers.follower(1);
+    void aServerNotifiedOfItsRemovalStopsCampaigning() {
+        var n1 = RaftFixture.follower(1);
         assertEquals(List.of("note removed, says n2"), n1.receives(2, new RaftMessage.Removed(5)));
         assertEquals(List.of(), n1.ticks(10_000));
         assertEquals(1, n1.status().round());
@@ -253,53 +254,54 @@ class ReconfigurationTest {
 
     /** Whoever leads next knows them too: they are in the log, in an entry of their own. */
     @Test
-    void aLeaderRecordsByWhichDataDirectoryEachMemberIsKnown() {
-        var n1 = Servers.leader(2);
-        assertEquals(List.of(), n1.meets(1, 11));
-        assertEquals(List.of(), n1.meets(2, 12), "no entry of the term is committed yet");
+    void aLeaderRecordsTheIncarnationOfEachMember() {
+        var n1 = RaftFixture.leader(2);
+        assertEquals(List.of(), n1.identifies(1, 11));
+        assertEquals(List.of(), n1.identifies(2, 12), "no entry of the term is committed yet");
         n1.receives(2, matched(2, 1));
-        assertEquals("{n1@11 n2@12 n3}", Rendering.of(n1.status().members()));
-        assertEquals(List.of(), n1.meets(3, 13), "what was recorded before is not committed yet");
+        assertEquals("{n1@11 n2@12 n3}", EffectText.of(n1.status().members()));
+        assertEquals(
+                List.of(), n1.identifies(3, 13), "what was recorded before is not committed yet");
         n1.persisted();
         n1.receives(2, matched(2, 2));
-        assertEquals("{n1@11 n2@12 n3@13}", Rendering.of(n1.status().members()));
+        assertEquals("{n1@11 n2@12 n3@13}", EffectText.of(n1.status().members()));
         assertEquals(3, n1.status().lastIndex());
         n1.persisted();
         n1.receives(2, matched(2, 3));
-        assertEquals(List.of(), n1.meets(3, 13));
-        assertEquals(List.of(), n1.meets(9, 19), "n9 is no member");
+        assertEquals(List.of(), n1.identifies(3, 13));
+        assertEquals(List.of(), n1.identifies(9, 19), "n9 is no member");
     }
 
     /** A follower remembers whom it met, for the day on which it leads. */
     @Test
     void aFollowerRecordsNothing() {
-        var n1 = Servers.follower(1);
-        assertEquals(List.of(), n1.meets(2, 12));
+        var n1 = RaftFixture.follower(1);
+        assertEquals(List.of(), n1.identifies(2, 12));
         n1.elected();
         n1.receives(2, matched(2, 1));
-        assertEquals("{n1 n2@12 n3}", Rendering.of(n1.status().members()));
+        assertEquals("{n1 n2@12 n3}", EffectText.of(n1.status().members()));
     }
 
     @Test
-    void anIncarnationThatIsRecordedIsNeverAnother() {
+    void aRecordedIncarnationNeverChanges() {
         var n1 = leader();
-        n1.meets(2, 12);
+        n1.identifies(2, 12);
         n1.persisted();
         n1.receives(3, matched(2, 2));
-        assertEquals(List.of(), n1.meets(2, 13));
-        assertEquals("{n1 n2@12 n3}", Rendering.of(n1.status().members()));
+        assertEquals(List.of(), n1.identifies(2, 13));
+        assertEquals("{n1 n2@12 n3}", EffectText.of(n1.status().members()));
     }
 
     /** What nobody asked for is no reason to refuse what somebody asks for. */
     @Test
     void aChangeWaitsForWhatIsRecordedAndIsNotRefused() {
         var n1 = leader();
-        n1.meets(2, 12);
+        n1.identifies(2, 12);
         assertEquals(List.of(), n1.reconfigures(1, 2));
         assertEquals(List.of("refuse 77 ChangeInProgress"), n1.reconfigures(1, 3));
         n1.persisted();
         n1.receives(2, matched(2, 2));
-        assertEquals("joint{n1 n2@12 n3-}", Rendering.of(n1.status().members()));
+        assertEquals("joint{n1 n2@12 n3-}", EffectText.of(n1.status().members()));
         n1.persisted();
         assertTrue(n1.receives(2, matched(2, 3)).contains("reconfigured 77 at 3"));
     }
@@ -308,7 +310,7 @@ class ReconfigurationTest {
     @Test
     void aDeposedLeaderRefusesAChangeWhateverItHadRecorded() {
         var n1 = leader();
-        n1.meets(2, 12);
+        n1.identifies(2, 12);
         n1.receives(3, AppendEntriesReply.rejection(3, 0, 0, LogId.NONE));
         assertEquals(Role.FOLLOWER, n1.status().role());
         assertEquals(List.of("refuse 77 NotLeader"), n1.reconfigures(1, 2));
@@ -319,20 +321,20 @@ class ReconfigurationTest {
     void aMemberThatIsAddedIsRecordedAsSoonAsItIsMet() {
         var n1 = leader();
         n1.reconfigures(1, 2, 3, 4);
-        n1.meets(4, 14);
+        n1.identifies(4, 14);
         n1.persisted();
         n1.receives(2, matched(2, 2));
-        assertEquals("catching up{n1 n2 n3 (n4@14)+}", Rendering.of(n1.status().members()));
+        assertEquals("catching up{n1 n2 n3 (n4@14)+}", EffectText.of(n1.status().members()));
         n1.persisted();
         n1.receives(2, matched(2, 3));
         n1.receives(4, matched(2, 3));
-        assertEquals("joint{n1 n2 n3 (n4@14)+}", Rendering.of(n1.status().members()));
+        assertEquals("joint{n1 n2 n3 (n4@14)+}", EffectText.of(n1.status().members()));
     }
 
     /** Pitfall 8: n9's grant is none of a voter's. */
     @Test
-    void theVoteOfWhoIsNoVoterIsNotCounted() {
-        var n1 = Servers.follower(1);
+    void theVoteOfANonVoterIsNotCounted() {
+        var n1 = RaftFixture.follower(1);
         n1.ticks(600);
         assertEquals(List.of(), n1.receives(9, new RaftMessage.PreVoteReply(2, true)));
         assertEquals(Role.CANDIDATE, n1.status().role());

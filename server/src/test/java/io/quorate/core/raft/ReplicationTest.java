@@ -1,8 +1,8 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.entries;
-import static io.quorate.core.raft.Servers.matched;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.entries;
+import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,7 +28,7 @@ class ReplicationTest {
      */
     @Test
     void aTurnIsOneWriteAndOneMessageAFollowerSentBeforeTheWrite() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.receives(3, matched(2, 1));
         n1.applied(1);
@@ -47,7 +47,7 @@ class ReplicationTest {
     /** Figure 2: "If successful: update nextIndex and matchIndex"; the leader counts itself too. */
     @Test
     void commitsWhatAMajorityHoldsDurably() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         n1.proposes("a");
@@ -64,7 +64,7 @@ class ReplicationTest {
     /** The leader's own entry counts once its own disk holds it; two followers suffice without. */
     @Test
     void aLeadersOwnEntryCountsOnceDurable() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         n1.proposes("a");
@@ -81,7 +81,7 @@ class ReplicationTest {
      */
     @Test
     void commitsNoEntryOfAnEarlierTermByCountingReplicas() {
-        var n1 = Servers.leader(5, 1, 1);
+        var n1 = RaftFixture.leader(5, 1, 1);
         n1.receives(2, matched(5, 2));
         n1.receives(3, matched(5, 2));
         assertEquals(0, n1.status().commitIndex());
@@ -90,8 +90,8 @@ class ReplicationTest {
 
     /** A response of an earlier leadership of the same server counts for nothing. */
     @Test
-    void anAnswerOfAnEarlierTermCountsForNothing() {
-        var n1 = Servers.leader(5, 1, 1);
+    void aResponseOfAnEarlierTermIsIgnored() {
+        var n1 = RaftFixture.leader(5, 1, 1);
         n1.receives(2, matched(4, 3));
         n1.receives(3, matched(4, 3));
         assertEquals(0, n1.status().commitIndex());
@@ -100,12 +100,12 @@ class ReplicationTest {
     /** matchIndex never falls, and never passes the leader's own log. */
     @Test
     void anOldAnswerLowersNothingAndAForgedOneIsDropped() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.proposes("a", "b");
         n1.receives(2, matched(2, 3));
         n1.receives(2, matched(2, 1));
         n1.receives(2, rejected(2, 2, 0, 0));
-        assertEquals(3, n1.status().matchIndexes().get(Servers.n(2)));
+        assertEquals(3, n1.status().matchIndexes().get(RaftFixture.n(2)));
         assertEquals(
                 List.of("note malformed message from n2: matches up to 9, the log ends at 3"),
                 n1.receives(2, matched(2, 9)));
@@ -117,7 +117,7 @@ class ReplicationTest {
      */
     @Test
     void aRejectionMovesTheProbeToWhereTheLogsMayAgree() {
-        var n1 = Servers.leader(7, 1, 1, 4, 5, 6);
+        var n1 = RaftFixture.leader(7, 1, 1, 4, 5, 6);
         assertEquals(
                 List.of(
                         "send n2 AppendEntries term=7 prev=1/2 entries=[4/3:c3 5/4:c4 6/5:c5 7/6]"
@@ -128,8 +128,8 @@ class ReplicationTest {
 
     /** A window bounds what is in flight; a response opens it again. */
     @Test
-    void aWindowOfMessagesBoundsWhatIsOnItsWay() {
-        var n1 = Servers.with(small(), 1).elected();
+    void aWindowLimitsInflightMessages() {
+        var n1 = RaftFixture.with(small(), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         List<String> sent = n1.proposes("a", "b", "c", "d");
@@ -141,8 +141,8 @@ class ReplicationTest {
 
     /** The same in bytes, however few the messages are; one may always be in flight. */
     @Test
-    void aWindowOfBytesBoundsWhatIsOnItsWay() {
-        var n1 = Servers.with(small(64, 1), 1).elected();
+    void aWindowLimitsInflightBytes() {
+        var n1 = RaftFixture.with(small(64, 1), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         List<String> sent = n1.proposes("a", "b", "c", "d");
@@ -167,7 +167,7 @@ class ReplicationTest {
     /** What was lost is sent again after a while, as one probe, and not in a storm. */
     @Test
     void whatIsNotAcknowledgedIsSentAgainAsOneProbe() {
-        var n1 = Servers.with(small(), 1).elected();
+        var n1 = RaftFixture.with(small(), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         n1.proposes("a", "b", "c");
@@ -183,7 +183,7 @@ class ReplicationTest {
     /** A follower that is silent for an election timeout gets heartbeats alone. */
     @Test
     void nothingPilesUpForAFollowerThatIsSilent() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         for (int i = 0; i < 4; i++) {
             n1.receives(2, matched(2, 1));
             n1.ticks(100);
@@ -206,7 +206,7 @@ class ReplicationTest {
     /** Section 5.2: heartbeats are AppendEntries without entries, and prove what is matched. */
     @Test
     void aHeartbeatBuildsOnWhatIsMatched() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         n1.proposes("x");
@@ -217,7 +217,7 @@ class ReplicationTest {
     /** Entries that left the memory come from the journal, with the entry before them. */
     @Test
     void entriesOutOfMemoryAreFetched() {
-        var n1 = Servers.with(small(), 1, 1, 1).elected();
+        var n1 = RaftFixture.with(small(), 1, 1, 1).elected();
         n1.receives(2, matched(2, 3));
         n1.persisted();
         n1.applied(3);
@@ -231,7 +231,7 @@ class ReplicationTest {
     /** A command over the bound is refused when proposed: it could never be sent. */
     @Test
     void whatCannotBeSentIsRefusedWhenProposed() {
-        var n1 = Servers.with(small(), 1).elected();
+        var n1 = RaftFixture.with(small(), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         assertEquals(List.of("refuse [1] Overloaded"), n1.proposes("x".repeat(101)));
@@ -240,8 +240,8 @@ class ReplicationTest {
 
     /** A stream's later write, done before an earlier one, would be undone by it. */
     @Test
-    void behindACommandThatIsRefusedNoneIsTaken() {
-        var n1 = Servers.with(small(), 1).elected();
+    void commandsAfterARefusedOneAreRefusedToo() {
+        var n1 = RaftFixture.with(small(), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         String tooLarge = "x".repeat(101);
@@ -252,7 +252,7 @@ class ReplicationTest {
     /** One entry larger than a message's bound still travels, alone. */
     @Test
     void anEntryOverAMessagesBoundTravelsAlone() {
-        var n1 = Servers.with(small(), 1).elected();
+        var n1 = RaftFixture.with(small(), 1).elected();
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         assertTrue(
@@ -266,7 +266,7 @@ class ReplicationTest {
     /** A follower whose state machine is behind takes no more, but follows on. */
     @Test
     void aFollowerTakesNoMoreThanItsStateMachineCanBearAndTakesItLater() {
-        var n1 = Servers.with(small(), 1);
+        var n1 = RaftFixture.with(small(), 1);
         n1.receives(2, append(1, 0, 0, 4, 1, 1, 1, 1));
         n1.persisted();
         assertEquals(
@@ -283,7 +283,7 @@ class ReplicationTest {
     /** What a deposed leader accepted may survive: its outcome is unknown, never failed. */
     @Test
     void aDeposedLeaderAbandonsAndItsTailGivesWay() {
-        var n1 = Servers.leader(2);
+        var n1 = RaftFixture.leader(2);
         n1.receives(2, matched(2, 1));
         n1.applied(1);
         n1.proposes("a");
@@ -303,11 +303,11 @@ class ReplicationTest {
     /** Entries are released when every member, learners too, holds them and the one after. */
     @Test
     void releasesWhatAllMembersHold() {
-        var n1 = Servers.leader(2, 1, 1);
+        var n1 = RaftFixture.leader(2, 1, 1);
         n1.receives(2, matched(2, 3));
         n1.applied(3);
         assertEquals(List.of("released 2"), n1.receives(3, matched(2, 3)));
-        var follower = Servers.follower(2, 1, 1);
+        var follower = RaftFixture.follower(2, 1, 1);
         var message = new AppendEntries(2, new LogId(1, 2), List.of(), 2, 0, 2);
         assertTrue(follower.receives(2, message).contains("released 1"));
     }

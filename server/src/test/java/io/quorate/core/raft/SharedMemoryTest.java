@@ -2,7 +2,7 @@ package io.quorate.core.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.core.Share;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogMemory;
 
@@ -17,7 +17,7 @@ class SharedMemoryTest {
     private static final int BYTES = 500_000;
     private static final String LARGE = "x".repeat(BYTES - Entry.OVERHEAD_BYTES);
 
-    private final Servers n1 = Servers.leader(2);
+    private final RaftFixture n1 = RaftFixture.leader(2);
     private final LogMemory neighbour = n1.neighbour;
     private final LogMemory unused = LogMemory.defaults();
 
@@ -27,20 +27,20 @@ class SharedMemoryTest {
 
     private void holdAndApply(long index, int... followers) {
         n1.persisted();
-        for (int follower : followers) n1.receives(follower, Servers.matched(2, index));
+        for (int follower : followers) n1.receives(follower, RaftFixture.matched(2, index));
         n1.applied(index);
     }
 
-    private long used(Function<LogMemory, Share> kind) {
-        return kind.apply(unused).room() - kind.apply(neighbour).room();
+    private long used(Function<LogMemory, BudgetShare> kind) {
+        return kind.apply(unused).capacity() - kind.apply(neighbour).capacity();
     }
 
     @Test
     void aLeaderTakesOnlyALittleWhileOthersHoldAllTheMemory() {
-        neighbour.unapplied().hold(unused.unapplied().room());
+        neighbour.unapplied().hold(unused.unapplied().capacity());
         n1.proposes("small", LARGE);
         assertEquals(2, n1.status().lastIndex());
-        neighbour.giveBack();
+        neighbour.release();
         n1.proposes(LARGE);
         assertEquals(3, n1.status().lastIndex());
     }
@@ -52,7 +52,7 @@ class SharedMemoryTest {
         holdAndApply(2, 2);
         assertEquals(0, used(LogMemory::unapplied));
         assertEquals(BYTES, used(LogMemory::cached));
-        n1.receives(3, Servers.matched(2, 2));
+        n1.receives(3, RaftFixture.matched(2, 2));
         assertEquals(0, used(LogMemory::cached));
     }
 
@@ -60,7 +60,8 @@ class SharedMemoryTest {
     void entriesForALaggingMemberGiveWayToOtherGroups() {
         n1.proposes(LARGE);
         holdAndApply(2, 2);
-        List<Share> others = Stream.generate(neighbour.cached()::another).limit(100).toList();
+        List<BudgetShare> others =
+                Stream.generate(neighbour.cached()::newShare).limit(100).toList();
         others.forEach(other -> other.hold(BYTES));
         n1.ticks(1);
         others.forEach(other -> other.hold(0));
@@ -69,12 +70,12 @@ class SharedMemoryTest {
 
     @Test
     void onACrowdedLinkEntriesLeaveOneByOne() {
-        Function<LogMemory, Share> crowded = memory -> memory.inflight().to(Servers.n(2));
-        crowded.apply(neighbour).hold(crowded.apply(unused).room());
+        Function<LogMemory, BudgetShare> crowded = memory -> memory.inflight().to(RaftFixture.n(2));
+        crowded.apply(neighbour).hold(crowded.apply(unused).capacity());
         n1.proposes(LARGE, LARGE, LARGE);
-        assertEquals(3 * BYTES, used(memory -> memory.inflight().to(Servers.n(3))));
+        assertEquals(3 * BYTES, used(memory -> memory.inflight().to(RaftFixture.n(3))));
         assertEquals(BYTES, used(crowded));
-        neighbour.giveBack();
+        neighbour.release();
         n1.ticks(1);
         assertEquals(3 * BYTES, used(crowded));
         n1.resigns();

@@ -1,16 +1,16 @@
 package io.quorate.core.raft;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Event;
-import io.quorate.core.engine.Hole;
+import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.Input;
+import io.quorate.core.engine.JournalHole;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A driver of one engine in memory: a disk that loses what was not synced, a state
- * machine that remembers what it applied. Whoever owns it decides when a write becomes durable, and where
+ * A driver of one engine in memory: a disk that loses what was not synced, a state machine that
+ * remembers what it applied. Whoever owns it decides when a write becomes durable, and where
  * messages go.
  */
 final class SimulatedServer {
@@ -37,9 +37,9 @@ final class SimulatedServer {
         void effect(SimulatedServer server, Effect effect);
     }
 
-    private record PendingWrite(long ticket, List<Durable> records) {}
+    private record PendingWrite(long ticket, List<JournalRecord> records) {}
 
-    private record WaitingPromise(long ticket, NodeId to, RaftMessage message) {}
+    private record DeferredSend(long ticket, NodeId to, RaftMessage message) {}
 
     /** How many writes a hole takes at most. */
     private static final int WRITES_LOST = 24;
@@ -54,19 +54,19 @@ final class SimulatedServer {
     private Optional<RaftEngine> engine = Optional.empty();
     private long nowNanos;
 
-    private Promise durablePromise = Promise.NONE;
+    private HardState durableHardState = HardState.NONE;
     private final TreeMap<Long, Entry> durableLog = new TreeMap<>();
     private LogId durablyApplied = LogId.NONE;
-    private Optional<Hole> hole = Optional.empty();
+    private Optional<JournalHole> hole = Optional.empty();
 
     /** What was durable some writes ago. */
     private final TreeMap<Long, Entry> earlierLog = new TreeMap<>();
 
-    private Promise earlierPromise = Promise.NONE;
+    private HardState earlierHardState = HardState.NONE;
     private long writes;
     private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
-    private final ArrayDeque<WaitingPromise> waitingPromises = new ArrayDeque<>();
-    private final ArrayDeque<Input> owed = new ArrayDeque<>();
+    private final ArrayDeque<DeferredSend> deferredSends = new ArrayDeque<>();
+    private final ArrayDeque<Input> pendingInputs = new ArrayDeque<>();
     private long lastTicket;
     private long nextReadTicket = 1;
     private long nextRequest = 1;
@@ -77,7 +77,7 @@ final class SimulatedServer {
     /** Up to here the journal has dropped entries. */
     private long released;
 
-    private boolean isForgetful = true;
+    private boolean trimsJournal = true;
 
     SimulatedServer(
             NodeId id,
@@ -96,7 +96,7 @@ final class SimulatedServer {
 
     /** Its journal keeps everything, so that it can bring new members up to date. */
     void keepsAll() {
-        isForgetful = false;
+        trimsJournal = false;
     }
 
     boolean isUp() {
@@ -107,15 +107,15 @@ final class SimulatedServer {
         return engine.orElseThrow();
     }
 
-    Promise durablePromise() {
-        return durablePromise;
+    HardState durableHardState() {
+        return durableHardState;
     }
 
     NavigableMap<Long, Entry> durableLog() {
         return durableLog;
     }
 
-    boolean isMending() {
+    boolean isRepairing() {
         return hole.isPresent();
     }
 
@@ -132,7 +132,7 @@ final class SimulatedServer {
                         new RaftEngine(
                                 config,
                                 id,
-                                new Recovered(durablePromise, durablyApplied, tail)
+                                new RecoveredState(durableHardState, durablyApplied, tail)
                                         .withMembers(appliedMembers())
                                         .withHole(hole),
                                 random));
@@ -151,8 +151,8 @@ final class SimulatedServer {
     void crash(long durablyAppliedIndex) {
         engine = Optional.empty();
         pendingWrites.clear();
-        waitingPromises.clear();
-        owed.clear();
+        deferredSends.clear();
+        pendingInputs.clear();
         lastTicket = 0;
         while (applied.size() > durablyAppliedIndex) applied.removeLast();
         durablyApplied = applied.isEmpty() ? LogId.NONE : applied.getLast().id();
@@ -160,9 +160,9 @@ final class SimulatedServer {
 
     /** The disk of a server that is down loses what it wrote last, and reports the hole. */
     void loseRecords() {
-        long round = hole.map(Hole::round).orElse(0L);
-        hole = Optional.of(new Hole(Math.max(round, durablePromise.round())));
-        durablePromise = earlierPromise;
+        long round = hole.map(JournalHole::round).orElse(0L);
+        hole = Optional.of(new JournalHole(Math.max(round, durableHardState.round())));
+        durableHardState = earlierHardState;
         durableLog.clear();
         durableLog.putAll(earlierLog);
         while (!applied.isEmpty()
@@ -176,10 +176,10 @@ final class SimulatedServer {
     void turn(long now, Input... inputs) {
         nowNanos = now;
         for (Input input : inputs) stepAndDo(input);
-        while (!owed.isEmpty()) stepAndDo(owed.removeFirst());
+        while (!pendingInputs.isEmpty()) stepAndDo(pendingInputs.removeFirst());
         stepAndDo(new Input.TurnEnds());
         // What the turn's end asked for gets its response in a turn of its own.
-        if (!owed.isEmpty()) turn(now);
+        if (!pendingInputs.isEmpty()) turn(now);
     }
 
     private void stepAndDo(Input input) {
@@ -209,30 +209,29 @@ final class SimulatedServer {
         if (writes++ % WRITES_LOST == 0) {
             earlierLog.clear();
             earlierLog.putAll(durableLog);
-            earlierPromise = durablePromise;
+            earlierHardState = durableHardState;
         }
-        for (Durable record : write.records()) keep(record);
-        List<WaitingPromise> kept = new ArrayList<>();
-        while (!waitingPromises.isEmpty()
-                && waitingPromises.peekFirst().ticket() <= write.ticket()) {
-            kept.add(waitingPromises.removeFirst());
+        for (JournalRecord record : write.records()) makeDurable(record);
+        List<DeferredSend> kept = new ArrayList<>();
+        while (!deferredSends.isEmpty() && deferredSends.peekFirst().ticket() <= write.ticket()) {
+            kept.add(deferredSends.removeFirst());
         }
-        for (WaitingPromise promise : kept) network.send(id, promise.to(), promise.message());
+        for (DeferredSend promise : kept) network.send(id, promise.to(), promise.message());
         turn(now, new Input.Persisted(write.ticket()));
     }
 
-    private void keep(Durable record) {
+    private void makeDurable(JournalRecord record) {
         switch (record) {
-            case Durable.Promised(Promise promise) -> durablePromise = promise;
-            case Durable.Written(List<Entry> entries) -> {
+            case JournalRecord.Promised(HardState promise) -> durableHardState = promise;
+            case JournalRecord.Written(List<Entry> entries) -> {
                 for (Entry entry : entries) durableLog.put(entry.index(), entry);
             }
-            case Durable.Rebased(LogId base) -> durableLog.clear();
-            case Durable.Reaccepted _, Durable.Learned _, Durable.Superseded _ ->
+            case JournalRecord.Rebased(LogId base) -> durableLog.clear();
+            case JournalRecord.Reaccepted _, JournalRecord.Learned _, JournalRecord.Superseded _ ->
                     throw new AssertionError("Raft writes " + record);
-            case Durable.Committed _ -> {} // Raft has to be safe without it.
-            case Durable.Mended() -> hole = Optional.empty();
-            case Durable.Truncated(long from) -> durableLog.tailMap(from, true).clear();
+            case JournalRecord.Committed _ -> {} // Raft has to be safe without it.
+            case JournalRecord.Repaired() -> hole = Optional.empty();
+            case JournalRecord.Truncated(long from) -> durableLog.tailMap(from, true).clear();
         }
     }
 
@@ -241,9 +240,9 @@ final class SimulatedServer {
             case Effect.Send(NodeId to, RaftMessage message) -> network.send(id, to, message);
             case Effect.Send send -> throw new AssertionError("not of Raft: " + send);
             case Effect.SendOnceDurable(long ticket, NodeId to, RaftMessage message) ->
-                    waitingPromises.add(new WaitingPromise(ticket, to, message));
+                    deferredSends.add(new DeferredSend(ticket, to, message));
             case Effect.SendOnceDurable send -> throw new AssertionError("not of Raft: " + send);
-            case Effect.Persist(long ticket, List<Durable> records) -> {
+            case Effect.Persist(long ticket, List<JournalRecord> records) -> {
                 if (ticket != lastTicket + 1 || records.isEmpty()) {
                     throw new AssertionError("ticket " + ticket + " after " + lastTicket);
                 }
@@ -252,7 +251,7 @@ final class SimulatedServer {
             }
             case Effect.Apply(List<Entry> entries) -> apply(entries);
             case Effect.FetchEntries(long ticket, long from, long to, int bytesMax) ->
-                    owed.add(new Input.Fetched(ticket, fetch(from, to, bytesMax)));
+                    pendingInputs.add(new Input.Fetched(ticket, fetch(from, to, bytesMax)));
             case Effect.Released(long index) -> released = Math.max(released, index);
             case Effect.SendSnapshot send ->
                     throw new AssertionError("the journal keeps what any member lacks: " + send);
@@ -279,12 +278,12 @@ final class SimulatedServer {
             }
             applied.add(entry);
         }
-        owed.add(new Input.Applied(applied.size()));
+        pendingInputs.add(new Input.Applied(applied.size()));
     }
 
     private List<Entry> fetch(long from, long to, int bytesMax) {
         var found = new ArrayList<Entry>();
-        if (from <= released && isForgetful) return found;
+        if (from <= released && trimsJournal) return found;
         long bytes = 0;
         for (long index = from; index <= to; index++) {
             Entry entry = durableLog.get(index);

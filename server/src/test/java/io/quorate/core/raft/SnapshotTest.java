@@ -1,8 +1,8 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.entries;
-import static io.quorate.core.raft.Servers.matched;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.entries;
+import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,11 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 
 import org.junit.jupiter.api.Test;
@@ -29,8 +29,8 @@ import java.util.Optional;
 class SnapshotTest {
 
     /** Three entries and the no-op of term 2, none of them in memory; n3 lacks all. */
-    private static Servers leaderOfAGoneLog() {
-        var n1 = Servers.with(ReplicationTest.small(), 1, 1, 1, 1).elected();
+    private static RaftFixture leaderOfAGoneLog() {
+        var n1 = RaftFixture.with(ReplicationTest.small(), 1, 1, 1, 1).elected();
         n1.receives(2, matched(2, 4));
         n1.persisted();
         n1.applied(4);
@@ -95,8 +95,8 @@ class SnapshotTest {
 
     /** Rule 7: "discard the entire log". */
     @Test
-    void aLogThatEndsBeforeTheSnapshotBeginsAnewBehindIt() {
-        var n1 = Servers.follower(2, 1, 1);
+    void aLogThatEndsBeforeTheSnapshotRestartsAfterIt() {
+        var n1 = RaftFixture.follower(2, 1, 1);
         assertEquals(List.of("persist #1 rebase=2/9"), n1.snapshotInstalled(2, 9));
         assertEquals(9, n1.status().lastIndex());
         assertEquals(9, n1.status().commitIndex());
@@ -113,7 +113,7 @@ class SnapshotTest {
     /** Rule 7 too: what stands there is of a log that lost, and so is all that follows. */
     @Test
     void aLogWithAnotherEntryAtTheSnapshotsEndIsDiscardedWhole() {
-        var n1 = Servers.follower(3, 1, 1, 1, 1);
+        var n1 = RaftFixture.follower(3, 1, 1, 1, 1);
         assertEquals(List.of("persist #1 rebase=2/3"), n1.snapshotInstalled(2, 3));
         assertEquals(3, n1.status().lastIndex());
     }
@@ -121,7 +121,7 @@ class SnapshotTest {
     /** Rule 6: "retain log entries following it and reply". The disk has nothing to change. */
     @Test
     void aLogThatHoldsTheSnapshotsLastEntryKeepsWhatFollowsIt() {
-        var n1 = Servers.follower(2, 1, 1, 2, 2);
+        var n1 = RaftFixture.follower(2, 1, 1, 2, 2);
         assertEquals(List.of(), n1.snapshotInstalled(2, 3));
         assertEquals(4, n1.status().lastIndex());
         assertEquals(3, n1.status().commitIndex());
@@ -131,7 +131,7 @@ class SnapshotTest {
     /** Pitfall 69: the membership travels in the snapshot, as of where that ends. */
     @Test
     void theMembersOfASnapshotAreTheMembersFromThereOn() {
-        var n1 = Servers.follower(2, 1, 1);
+        var n1 = RaftFixture.follower(2, 1, 1);
         assertEquals(
                 List.of("note members at 9: {n1 n2 n4}", "persist #1 rebase=2/9"),
                 n1.snapshotInstalled(2, 9, members(1, 2, 4)));
@@ -142,8 +142,8 @@ class SnapshotTest {
     /** Pitfall 69: it was of a log that lost. Its quorums need not meet those that decide now. */
     @Test
     void aMembershipOfTheLogThatASnapshotDiscardsCountsNoMore() {
-        var n1 = Servers.follower(1, 1, 1);
-        Entry joint = members(1, 2, 3).towards(Servers.target(1, 4, 5)).joint().entry(1, 3);
+        var n1 = RaftFixture.follower(1, 1, 1);
+        Entry joint = members(1, 2, 3).towards(RaftFixture.target(1, 4, 5)).joint().entry(1, 3);
         n1.receives(2, new AppendEntries(1, new LogId(1, 2), List.of(joint), 0, 0, 0));
         assertTrue(n1.status().members().isJoint());
         n1.snapshotInstalled(2, 2, members(1, 2, 3));
@@ -152,17 +152,17 @@ class SnapshotTest {
     }
 
     private static Members members(int... voters) {
-        List<NodeId> ids = Arrays.stream(voters).mapToObj(Servers::n).toList();
+        List<NodeId> ids = Arrays.stream(voters).mapToObj(RaftFixture::n).toList();
         return Members.withoutAddresses(ids, List.of());
     }
 
     /** What is in the snapshot need not be written any more, and what follows it must be. */
     @Test
     void entriesThatTheSnapshotOvertookOnTheirWayToTheDiskAreLeftOut() {
-        var n1 = Servers.follower(2);
+        var n1 = RaftFixture.follower(2);
         List<String> effects =
                 n1.run(
-                        new Input.Received(Servers.n(2), append(2, 0, 0, 0, 2, 2, 2)),
+                        new Input.Received(RaftFixture.n(2), append(2, 0, 0, 0, 2, 2, 2)),
                         new Input.SnapshotInstalled(new LogId(2, 2), Members.NONE));
         assertTrue(effects.contains("persist #1 rebase=2/2 write=[2/3:c3]"), effects::toString);
         assertEquals(3, n1.status().lastIndex());
@@ -171,7 +171,7 @@ class SnapshotTest {
     /** An acknowledgement of entries that are gone must not come of a write that was under way. */
     @Test
     void aWriteUnderWayAcknowledgesNothingOfALogThatWasDiscarded() {
-        var n1 = Servers.follower(2);
+        var n1 = RaftFixture.follower(2);
         n1.receives(2, append(2, 0, 0, 0, 2, 2, 2, 2));
         n1.snapshotInstalled(3, 2);
         n1.receives(3, append(3, 3, 2, 2, 3, 3));
@@ -181,7 +181,7 @@ class SnapshotTest {
 
     @Test
     void whatWasGivenToBeAppliedAndIsInTheSnapshotIsNotWaitedFor() {
-        var n1 = Servers.follower(2, 2, 2, 2, 2);
+        var n1 = RaftFixture.follower(2, 2, 2, 2, 2);
         assertEquals("apply [2/1:c1 2/2:c2 2/3:c3]", n1.receives(2, append(2, 2, 4, 3)).getLast());
         n1.applied(1);
         n1.snapshotInstalled(2, 2);
@@ -192,7 +192,7 @@ class SnapshotTest {
     /** A snapshot can be there before any message of its term. */
     @Test
     void aSnapshotOfALaterTermTakesTheServerIntoIt() {
-        var n1 = Servers.follower(2, 1);
+        var n1 = RaftFixture.follower(2, 1);
         List<String> effects = n1.snapshotInstalled(5, 9);
         assertTrue(effects.contains("persist #1 promise=5 rebase=5/9"), effects::toString);
         assertEquals(5, n1.status().round());
@@ -200,11 +200,11 @@ class SnapshotTest {
 
     /** The snapshot was durable before the term: no vote was given in it, so none is forgotten. */
     @Test
-    void aServerRestartsInTheTermThatItsSnapshotTaughtIt() {
+    void aServerRestartsInTheTermOfItsSnapshot() {
         var n1 =
-                Servers.restarted(
-                        new Recovered(
-                                new Promise(2, Optional.of(Servers.n(3))),
+                RaftFixture.restarted(
+                        new RecoveredState(
+                                new HardState(2, Optional.of(RaftFixture.n(3))),
                                 new LogId(5, 9),
                                 List.of(),
                                 false));
@@ -216,9 +216,12 @@ class SnapshotTest {
     @Test
     void aRestartDiscardsATailThatDoesNotFollowTheStateMachine() {
         var recovered =
-                new Recovered(
-                        new Promise(5, Optional.empty()), new LogId(5, 9), entries(9, 2, 2), false);
-        var n1 = Servers.restarted(recovered);
+                new RecoveredState(
+                        new HardState(5, Optional.empty()),
+                        new LogId(5, 9),
+                        entries(9, 2, 2),
+                        false);
+        var n1 = RaftFixture.restarted(recovered);
         assertEquals(9, n1.status().lastIndex());
         assertTrue(
                 n1.receives(2, append(5, 5, 9, 9, 5))
@@ -227,13 +230,13 @@ class SnapshotTest {
 
     @Test
     void aSnapshotBelowWhatIsAppliedIsABrokenInvariant() {
-        var n1 = Servers.restarted(new Promise(2, Optional.empty()), new LogId(2, 9));
+        var n1 = RaftFixture.restarted(new HardState(2, Optional.empty()), new LogId(2, 9));
         assertThrows(InvariantViolation.class, () -> n1.snapshotInstalled(2, 9));
     }
 
     @Test
     void aSnapshotThatContradictsWhatIsCommittedIsABrokenInvariant() {
-        var n1 = Servers.follower(2, 2, 2, 2);
+        var n1 = RaftFixture.follower(2, 2, 2, 2);
         n1.receives(2, append(2, 2, 3, 3));
         assertThrows(InvariantViolation.class, () -> n1.snapshotInstalled(1, 2));
     }

@@ -7,7 +7,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Proposal;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.raft.RaftConfig.ReadLease;
 
 import java.util.ArrayList;
@@ -246,7 +246,7 @@ final class TranscriptCluster {
             (isLearner ? learners : voters).put(id, "");
         }
         SimulatedServer server = server(arguments[0]);
-        var target = new Target(voters, learners);
+        var target = new TargetMembership(voters, learners);
         server.turn(nowNanos, new Input.Reconfigure(server.nextRequest(), target));
     }
 
@@ -288,7 +288,11 @@ final class TranscriptCluster {
     }
 
     private void show(SimulatedServer server, Effect effect) {
-        output.append("  ").append(server.id).append(' ').append(Rendering.of(effect)).append('\n');
+        output.append("  ")
+                .append(server.id)
+                .append(' ')
+                .append(EffectText.of(effect))
+                .append('\n');
     }
 
     private void show(String indent, InTransit message) {
@@ -297,7 +301,7 @@ final class TranscriptCluster {
                 .append("->")
                 .append(message.to())
                 .append(' ')
-                .append(Rendering.of(message.message()))
+                .append(EffectText.of(message.message()))
                 .append('\n');
     }
 
@@ -310,7 +314,7 @@ final class TranscriptCluster {
             output.append(" commit=").append(status.commitIndex());
             output.append(" last=").append(status.lastIndex());
             if (!status.members().equals(first)) {
-                output.append(" members=").append(Rendering.of(status.members()));
+                output.append(" members=").append(EffectText.of(status.members()));
             }
             if (!status.matchIndexes().isEmpty()) {
                 output.append(" match=").append(status.matchIndexes());
@@ -319,7 +323,7 @@ final class TranscriptCluster {
             output.append(" down");
         }
         output.append(" disk=")
-                .append(Rendering.entries(List.copyOf(server.durableLog().values())))
+                .append(EffectText.entries(List.copyOf(server.durableLog().values())))
                 .append('\n');
     }
 }

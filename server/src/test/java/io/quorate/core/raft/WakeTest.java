@@ -1,7 +1,7 @@
 package io.quorate.core.raft;
 
-import static io.quorate.core.raft.Servers.append;
-import static io.quorate.core.raft.Servers.matched;
+import static io.quorate.core.raft.RaftFixture.append;
+import static io.quorate.core.raft.RaftFixture.matched;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,11 +12,14 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** When a server asks for a tick. Leaders here are elected at 601 ms, and send heartbeats every 50 ms. */
+/**
+ * When a server asks for a tick. Leaders here are elected at 601 ms, and send heartbeats every 50
+ * ms.
+ */
 final class WakeTest {
 
-    private static Servers idleLeader() {
-        Servers n1 = Servers.leader(1);
+    private static RaftFixture idleLeader() {
+        RaftFixture n1 = RaftFixture.leader(1);
         for (int peer = 2; peer <= 3; peer++) n1.receives(peer, matched(1, 1));
         n1.applied(1);
         return n1;
@@ -29,7 +32,7 @@ final class WakeTest {
 
     @Test
     void aFollowerSleepsUntilItCampaigns() {
-        Servers n1 = Servers.follower(1);
+        RaftFixture n1 = RaftFixture.follower(1);
         n1.receives(2, append(1, 0, 0, 0));
         assertEquals(List.of(), n1.ticks(n1.sleepMillis() - 1));
         n1.wakes();
@@ -38,15 +41,15 @@ final class WakeTest {
 
     @Test
     void aLearnerWakesOnceToForgetItsLeader() {
-        Servers n3 = Servers.learner(1);
+        RaftFixture n3 = RaftFixture.learner(1);
         n3.receives(1, append(1, 0, 0, 0));
         assertEquals(List.of("note term 1 has no leader"), n3.wakes());
-        assertEquals(Alarm.SLEEP_NANOS_MAX, n3.sleepMillis() * Servers.MILLISECOND);
+        assertEquals(Alarm.SLEEP_NANOS_MAX, n3.sleepMillis() * RaftFixture.MILLISECOND);
     }
 
     @Test
-    void aLeaderWakesToTellOfACommitAndThenOnTheBeats() {
-        Servers n1 = idleLeader();
+    void aLeaderWakesToAnnounceACommitAndThenForHeartbeats() {
+        RaftFixture n1 = idleLeader();
         for (long millis : List.of(5L, 44L, 50L)) {
             assertEquals(millis, n1.sleepMillis());
             assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
@@ -54,8 +57,8 @@ final class WakeTest {
     }
 
     @Test
-    void aLateTickDoesNotMoveTheBeats() {
-        Servers n1 = idleLeader();
+    void aLateTickDoesNotShiftTheHeartbeats() {
+        RaftFixture n1 = idleLeader();
         n1.ticks(49 + 7);
         assertEquals(43, n1.sleepMillis());
         assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
@@ -63,7 +66,7 @@ final class WakeTest {
 
     @Test
     void aLeaderWakesAtTheMomentAtWhichItsQuorumIsLost() {
-        Servers n1 = idleLeader();
+        RaftFixture n1 = idleLeader();
         long slept = 0;
         for (; n1.status().leads(); n1.wakes()) slept += n1.sleepMillis();
         assertEquals(300, slept);
@@ -71,7 +74,7 @@ final class WakeTest {
 
     @Test
     void aReadThatFoundNoRoundFreeGetsOneAsSoonAsAnotherEnds() {
-        Servers n1 = idleLeader();
+        RaftFixture n1 = idleLeader();
         int rounds = RaftConfig.defaults().bounds().readRoundsMax();
         for (int ticket = 0; ticket <= rounds; ticket++) n1.reads(ticket);
         assertEquals(49, n1.sleepMillis());

@@ -98,7 +98,7 @@ final class CostlyCommands {
     Command end() {
         return switch (end) {
             case LEASE_REVOKED -> new Command.RevokeLease(LEASE);
-            case LEASE_EXPIRED, KEYS_EXPIRED -> new Command.EndDue(Limits.TTL_NANOS_MAX);
+            case LEASE_EXPIRED, KEYS_EXPIRED -> new Command.ExpireLeases(Limits.TTL_NANOS_MAX);
             case KEYSPACE_DELETED -> new Command.DeleteKeyspace(KEYSPACE);
         };
     }

@@ -10,9 +10,9 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MeteredStore;
 
@@ -100,7 +100,7 @@ class EntryCostTest {
         apply(costly.end());
         while (machine.nextDeadline().isPresent()) {
             assertTrue(machine.applied().index() < 10_000, "the removal does not end");
-            apply(new Command.EndDue(Limits.TTL_NANOS_MAX));
+            apply(new Command.ExpireLeases(Limits.TTL_NANOS_MAX));
             if (machine.nextDeadline().isPresent()) saw(Situation.REMOVAL_CONTINUED);
         }
         sendExtremeNumbers(new ExtremeCommands(random));
@@ -149,7 +149,7 @@ class EntryCostTest {
         List<Outcome> outcomes = machine.apply(entries).orElseThrow();
         if (outcomes.size() < entries.size()) saw(Situation.BATCH_ENDED_EARLY);
         for (Outcome outcome : outcomes) {
-            if (outcome instanceof Outcome.Refused(Objection why)) refused(why);
+            if (outcome instanceof Outcome.Refused(Rejection why)) refused(why);
         }
         return outcomes;
     }
@@ -157,16 +157,16 @@ class EntryCostTest {
     /** The command as the leader of an upgraded cluster writes it into the log. */
     private static Bytes proposed(Command command) {
         Bytes encoded = CommandCodec.encode(command);
-        if (command instanceof Command.EndDue) return encoded;
+        if (command instanceof Command.ExpireLeases) return encoded;
         assertEquals(Optional.empty(), Limits.whyInvalid(command));
         return CommandCodec.hasNewerRules(encoded)
                 ? CommandCodec.byRulesOf(ClusterVersion.NEWEST, encoded)
                 : encoded;
     }
 
-    private void refused(Objection why) {
-        if (why instanceof Objection.TooManyKeys) saw(Situation.TOO_MANY_KEYS);
-        if (!(why instanceof Objection.TooManyBytes(int max))) return;
+    private void refused(Rejection why) {
+        if (why instanceof Rejection.TooManyKeys) saw(Situation.TOO_MANY_KEYS);
+        if (!(why instanceof Rejection.TooManyBytes(int max))) return;
         if (max == Limits.ENTRY_BYTES_MAX) saw(Situation.TOO_MUCH_HELD);
         if (max == Limits.ENTRY_READ_BYTES_MAX) saw(Situation.TOO_MUCH_READ);
         if (max == Limits.ENTRY_KEY_BYTES_MAX) saw(Situation.TOO_MUCH_REMOVED);

@@ -14,6 +14,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Selection;
+import io.quorate.core.state.table.LeaseTable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,8 @@ final class ExtremeCommands {
         1L << 32,
         Limits.TTL_NANOS_MIN,
         Limits.TTL_NANOS_MAX,
-        LeaseTable.OF_ONE_KEY_MIN - 1,
-        LeaseTable.OF_ONE_KEY_MIN,
+        LeaseTable.TTL_LEASE_ID_MIN - 1,
+        LeaseTable.TTL_LEASE_ID_MIN,
         Long.MAX_VALUE - 1,
         Long.MAX_VALUE
     };
@@ -56,11 +57,11 @@ final class ExtremeCommands {
     Command any() {
         return switch (random.nextInt(14)) {
             case 0 -> new Command.RegisterClient(number(), pick(Command.Order.values()));
-            case 1 -> new Command.KeepClient(id());
-            case 2 -> new Command.ForgetClient(id());
+            case 1 -> new Command.KeepAliveClient(id());
+            case 2 -> new Command.UnregisterClient(id());
             case 3 -> new Command.GrantLease(id(), number());
-            case 4 -> new Command.KeepLease(id());
-            case 5 -> new Command.LookAtLease(id());
+            case 4 -> new Command.KeepAliveLease(id());
+            case 5 -> new Command.LeaseTimeToLive(id());
             case 6 -> new Command.RevokeLease(id());
             case 7 -> new Command.Compact(number());
             case 8 ->

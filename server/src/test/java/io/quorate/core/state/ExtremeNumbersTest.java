@@ -11,6 +11,7 @@ import io.quorate.core.command.Digest;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Everything that may be proposed can be applied, at a cost that depends on its size. The test uses commands of every kind with numbers at the ends of their ranges.
+ * Everything that may be proposed can be applied, at a cost that depends on its size. The test uses
+ * commands of every kind with numbers at the ends of their ranges.
  */
 class ExtremeNumbersTest {
 
@@ -43,7 +45,7 @@ class ExtremeNumbersTest {
 
     /** Decoding takes no more than the bytes that there are, whatever counts they begin with. */
     @Test
-    void haveNoRoomMadeForThemBeforeTheyAreThere() {
+    void decodingAllocatesNothingForClaimedCounts() {
         byte[] txnOfManyCompares = {1, 4, 0, -1, -1, -1, -1, 7};
         byte[] manyReports = {1, 28, 0, 1, -1, -1, -1, -1, 7};
         for (byte[] command : List.of(txnOfManyCompares, manyReports)) {
@@ -53,7 +55,7 @@ class ExtremeNumbersTest {
 
     private Digest scanned() {
         try (var scan = new DigestScan(store.view())) {
-            while (scan.readOn(1 << 20)) {}
+            while (scan.readMore(1 << 20)) {}
             return scan.digest();
         }
     }

@@ -8,9 +8,9 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MemoryStore;
 
@@ -40,7 +40,7 @@ class KeyBytesTest {
     @Test
     void ofADeletedRangeAreBounded() {
         assertEquals(
-                new Outcome.Refused(new Objection.TooManyBytes(Limits.ENTRY_KEY_BYTES_MAX)),
+                new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_KEY_BYTES_MAX)),
                 apply(CommandCodec.byRulesOf(2, delete(0, KEYS))));
         assertEquals(
                 new Outcome.Deleted(KEYS + 1, KEYS - 1),
@@ -64,16 +64,16 @@ class KeyBytesTest {
         Bytes revoke = CommandCodec.encode(new Command.RevokeLease(LEASE));
         assertEquals(
                 new Outcome.Deleted(KEYS + 1, KEYS - 1), apply(CommandCodec.byRulesOf(2, revoke)));
-        apply(CommandCodec.encode(new Command.EndDue(1)));
+        apply(CommandCodec.encode(new Command.ExpireLeases(1)));
         assertTrue(machine.nextDeadline().isEmpty());
         assertTrue(machine.get(1, key(KEYS - 1)).isEmpty());
     }
 
     @Test
     void ofDueLeasesAreRemovedByManyEntries() {
-        apply(CommandCodec.encode(new Command.EndDue(TTL)));
+        apply(CommandCodec.encode(new Command.ExpireLeases(TTL)));
         assertTrue(machine.nextDeadline().isPresent());
-        apply(CommandCodec.encode(new Command.EndDue(TTL)));
+        apply(CommandCodec.encode(new Command.ExpireLeases(TTL)));
         assertTrue(machine.nextDeadline().isEmpty());
     }
 

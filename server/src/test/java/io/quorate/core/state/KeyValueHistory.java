@@ -17,7 +17,16 @@ import io.quorate.core.command.Usage;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.table.TestKeyspaces;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
@@ -56,7 +65,8 @@ final class KeyValueHistory {
         this.store = store;
         this.faults = faults;
         this.commands = new RandomCommands(random, model::revision);
-        MadeKeyspaces.in(store, RandomCommands.KEYSPACES.stream().mapToInt(id -> id).toArray());
+        TestKeyspaces.createIn(
+                store, RandomCommands.KEYSPACES.stream().mapToInt(id -> id).toArray());
         restart();
     }
 
@@ -83,7 +93,7 @@ final class KeyValueHistory {
                 case 1 -> crash();
                 case 2 -> applyWhileStalled();
                 case 3 -> compareAnyKey();
-                case 4 -> forget(1 + random.nextInt(4));
+                case 4 -> purge(1 + random.nextInt(4));
                 default -> applyNext();
             }
         }
@@ -92,23 +102,23 @@ final class KeyValueHistory {
         crash();
         catchUp();
         compareEverything();
-        forget(Integer.MAX_VALUE);
+        purge(Integer.MAX_VALUE);
         compareEverything();
         compareRows();
     }
 
     /** Purges some pages of compacted history, from the beginning on. */
-    private void forget(int pagesMax) {
+    private void purge(int pagesMax) {
         ChangeId from = ChangeId.first(0);
         for (int pages = 0; pages < pagesMax; pages++) {
-            ForgottenPage page;
+            PurgePage page;
             try (KeyValueView view = machine.view()) {
-                page = view.forgotten(from, 1 + random.nextInt(6));
+                page = view.purgePage(from, 1 + random.nextInt(6));
             }
             if (page.rows() == 0) return;
-            assertTrue(machine.forget(page));
+            assertTrue(machine.purge(page));
             if (random.nextBoolean()) continue;
-            assertTrue(machine.forget(new ForgottenStretch(from, page.next())));
+            assertTrue(machine.purge(new PurgeRange(from, page.next())));
             from = page.next();
         }
     }
@@ -241,7 +251,7 @@ final class KeyValueHistory {
 
     private void compareDigest() {
         try (DigestScan scan = machine.view().scan()) {
-            while (scan.readOn(1 + random.nextInt(500))) {}
+            while (scan.readMore(1 + random.nextInt(500))) {}
             assertEquals(scan.digest(), machine.digest());
         }
     }
@@ -283,7 +293,7 @@ final class KeyValueHistory {
         try (RangeCursor cursor = view.rangeAt(keyspace, start, end, at)) {
             while (!last) {
                 int keysMax = 1 + random.nextInt(5);
-                Page page = cursor.next(keysMax, random.nextInt(400));
+                KeyPage page = cursor.next(keysMax, random.nextInt(400));
                 assertTrue(page.versions().size() <= keysMax);
                 assertTrue(page.last() || !page.versions().isEmpty());
                 found.addAll(page.versions());
@@ -299,12 +309,12 @@ final class KeyValueHistory {
         long first = Math.max(1, machine.compactedRevision());
         List<List<Bytes>> found = new ArrayList<>();
         scan(
-                Family.CHANGES,
+                ColumnFamily.CHANGES,
                 row -> {
-                    ChangeId change = Rows.changeId(row.key());
+                    ChangeId change = RowLayout.changeId(row.key());
                     if (change.revision() < first) return;
                     if (change.ordinal() == 0) found.add(new ArrayList<>());
-                    found.getLast().add(Rows.changed(row.value()));
+                    found.getLast().add(RowLayout.changedKey(row.value()));
                     var id = new ChangeId(first + found.size() - 1, found.getLast().size() - 1);
                     assertEquals(id, change);
                 });
@@ -312,7 +322,7 @@ final class KeyValueHistory {
         for (var changed : model.changes().subList((int) first - 1, (int) model.revision())) {
             expected.add(
                     changed.stream()
-                            .map(place -> Rows.latest(place.keyspace(), place.key()))
+                            .map(place -> RowLayout.latest(place.keyspace(), place.key()))
                             .toList());
         }
         assertEquals(expected, found);
@@ -322,14 +332,14 @@ final class KeyValueHistory {
     private void compareRows() {
         long floor = machine.compactedRevision();
         scan(
-                Family.CHANGES,
-                row -> assertTrue(Rows.changeId(row.key()).revision() >= floor, "left over"));
+                ColumnFamily.CHANGES,
+                row -> assertTrue(RowLayout.changeId(row.key()).revision() >= floor, "left over"));
         scan(
-                Family.HISTORY,
-                row -> assertTrue(Rows.supersedingRevision(row.key()) >= floor, "left over"));
+                ColumnFamily.HISTORY,
+                row -> assertTrue(RowLayout.supersedingRevision(row.key()) >= floor, "left over"));
     }
 
-    private void scan(Family family, Consumer<StoreCursor> visitor) {
+    private void scan(ColumnFamily family, Consumer<StoreCursor> visitor) {
         byte[] end = new byte[16];
         Arrays.fill(end, (byte) 0xFF);
         try (StoreView view = store.view();

@@ -15,6 +15,9 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -139,7 +142,7 @@ class KeyValueMachineTest {
     }
 
     @Test
-    void rangesOverAHalfOpenStretchOfKeys() {
+    void rangesOverAHalfOpenRangeOfKeys() {
         apply(put("a", "1"), put("b", "1"), put("bb", "1"), put("c", "1"), delete("a"));
         try (KeyValueView view = machine.view()) {
             assertEquals(List.of("b", "bb", "c"), keys(view, "", "", 5));
@@ -155,16 +158,16 @@ class KeyValueMachineTest {
         int twoKeys = 2 * (KeyVersion.OVERHEAD_BYTES + 101);
         try (KeyValueView view = machine.view();
                 RangeCursor cursor = view.range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY)) {
-            Page empty = cursor.next(0, twoKeys);
+            KeyPage empty = cursor.next(0, twoKeys);
             assertEquals(List.of(), empty.versions());
             assertEquals(false, empty.last());
-            Page first = cursor.next(10, twoKeys);
+            KeyPage first = cursor.next(10, twoKeys);
             assertEquals(2, first.versions().size());
             assertEquals(false, first.last());
-            Page last = cursor.next(10, 1);
+            KeyPage last = cursor.next(10, 1);
             assertEquals(1, last.versions().size());
             assertEquals(true, last.last());
-            assertEquals(new Page(List.of(), true), cursor.next(10, 1));
+            assertEquals(new KeyPage(List.of(), true), cursor.next(10, 1));
         }
     }
 

@@ -7,11 +7,11 @@ import io.quorate.core.command.Compare;
 import io.quorate.core.command.Fence;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
@@ -24,10 +24,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The simplest possible model of the key-value state: a whole map for each revision. */
-final class KeyValueModel {
+public final class KeyValueModel {
 
     /** Where a key is. */
-    record Place(int keyspace, Bytes key) implements Comparable<Place> {
+    public record Place(int keyspace, Bytes key) implements Comparable<Place> {
 
         @Override
         public int compareTo(Place other) {
@@ -41,20 +41,20 @@ final class KeyValueModel {
 
     private long floor;
 
-    KeyValueModel() {
+    public KeyValueModel() {
         states.add(new TreeMap<>());
     }
 
-    long revision() {
+    public long revision() {
         return states.size() - 1;
     }
 
     /** The keys that each revision changed, in the order of the changes, from revision 1. */
-    List<List<Place>> changes() {
+    public List<List<Place>> changes() {
         return changes;
     }
 
-    Outcome apply(Entry entry) {
+    public Outcome apply(Entry entry) {
         if (entry.kind() == Entry.Kind.NO_OP) return new Outcome.Nothing();
         Command command = CommandCodec.decode(entry.payload());
         if (command instanceof Command.Compact(long to)) return compact(to);
@@ -62,7 +62,7 @@ final class KeyValueModel {
         Outcome outcome =
                 switch ((Command.Write) command) {
                     case Command.Change change -> scratch.operate(change);
-                    case Command.Fenced fenced -> scratch.behind(fenced);
+                    case Command.Fenced fenced -> scratch.executeFenced(fenced);
                 };
         if (!scratch.changed.isEmpty()) {
             states.add(scratch.state);
@@ -73,9 +73,9 @@ final class KeyValueModel {
 
     private Outcome compact(long to) {
         if (to > revision()) {
-            return new Outcome.Refused(new Objection.FutureRevision(to, revision()));
+            return new Outcome.Refused(new Rejection.FutureRevision(to, revision()));
         }
-        if (to <= floor) return new Outcome.Refused(new Objection.Compacted(to, floor));
+        if (to <= floor) return new Outcome.Refused(new Rejection.Compacted(to, floor));
         floor = to;
         return new Outcome.Compacted(floor, revision());
     }
@@ -90,14 +90,14 @@ final class KeyValueModel {
             return changed.isEmpty() ? states.size() - 1 : states.size();
         }
 
-        Outcome behind(Command.Fenced fenced) {
+        Outcome executeFenced(Command.Fenced fenced) {
             Fence fence = fenced.fence();
             Version live = state.get(new Place(fence.keyspace(), fence.key()));
             long created = live == null ? 0 : live.createRevision();
             return created == fence.createRevision()
                     ? operate(fenced.change())
                     : new Outcome.Refused(
-                            new Objection.StaleFence(fence.createRevision(), created));
+                            new Rejection.StaleFence(fence.createRevision(), created));
         }
 
         Outcome operate(Operation operation) {
@@ -249,11 +249,11 @@ final class KeyValueModel {
         };
     }
 
-    Optional<Version> getAt(Place place, long revision) {
+    public Optional<Version> getAt(Place place, long revision) {
         return Optional.ofNullable(states.get((int) revision).get(place));
     }
 
-    List<KeyVersion> rangeAt(int keyspace, Bytes start, Bytes endOrEmpty, long revision) {
+    public List<KeyVersion> rangeAt(int keyspace, Bytes start, Bytes endOrEmpty, long revision) {
         return range(states.get((int) revision), keyspace, start, endOrEmpty);
     }
 

@@ -15,7 +15,12 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Usage;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.digest.DigestCoverage;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
@@ -107,7 +112,7 @@ class KeyspaceHistoryTest {
         compare();
         int rows = 0;
         try (StoreView view = store.view();
-                StoreCursor latest = Digested.rows(view, Family.LATEST)) {
+                StoreCursor latest = DigestCoverage.rows(view, ColumnFamily.LATEST)) {
             for (; latest.isValid(); latest.next()) rows++;
         }
         assertEquals(spaces.values().stream().mapToInt(each -> each.keys.size()).sum(), rows);
@@ -244,7 +249,7 @@ class KeyspaceHistoryTest {
         }
         for (var each : spaces.entrySet()) {
             Usage was = held.get(each.getKey());
-            isDone &= !each.getValue().limits.isOver(was, each.getValue().usage());
+            isDone &= !each.getValue().limits.isExceeded(was, each.getValue().usage());
         }
         if (!isDone) {
             before.forEach(
@@ -270,7 +275,7 @@ class KeyspaceHistoryTest {
             assertEquals(space.keys, held(keyspace.id()));
         }
         try (var scan = new DigestScan(store.view())) {
-            while (scan.readOn(Long.MAX_VALUE)) {}
+            while (scan.readMore(Long.MAX_VALUE)) {}
             assertEquals(scan.digest(), machine.digest());
             assertEquals(twin.digest(), machine.digest(), "whatever batches the entries come in");
         }
@@ -280,7 +285,7 @@ class KeyspaceHistoryTest {
         TreeMap<Bytes, Bytes> held = new TreeMap<>();
         try (KeyValueView view = machine.view();
                 RangeCursor cursor = view.range(keyspace, Bytes.EMPTY, Bytes.EMPTY)) {
-            Page page = cursor.next(1_000, 1 << 20);
+            KeyPage page = cursor.next(1_000, 1 << 20);
             assertTrue(page.last());
             page.versions().forEach(each -> held.put(each.key(), each.version().value()));
         }

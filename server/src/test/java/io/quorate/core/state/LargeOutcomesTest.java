@@ -9,6 +9,7 @@ import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.state.table.StoredClient;
 import io.quorate.core.store.MemoryStore;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -46,8 +47,8 @@ class LargeOutcomesTest {
     @Test
     void ofExpiredClientsAreRemovedByManyEntries() {
         for (int left = 2; left >= 0; left--) {
-            apply(new Command.EndDue(TTL));
-            assertEquals(left, KnownClient.in(store).size());
+            apply(new Command.ExpireLeases(TTL));
+            assertEquals(left, StoredClient.in(store).size());
         }
     }
 
@@ -55,14 +56,15 @@ class LargeOutcomesTest {
     @Test
     void areAllRemovedByTheOldRules() {
         apply(new Command.Clock(TTL));
-        assertEquals(0, KnownClient.in(store).size());
+        assertEquals(0, StoredClient.in(store).size());
     }
 
     @Test
     void endABatchThatRemovesThem() {
         List<Entry> entries = new ArrayList<>();
         long index = machine.applied().index();
-        for (long client : clients) entries.add(entry(++index, new Command.ForgetClient(client)));
+        for (long client : clients)
+            entries.add(entry(++index, new Command.UnregisterClient(client)));
         assertEquals(1, machine.apply(entries).orElseThrow().size());
     }
 

@@ -6,9 +6,9 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MemoryStore;
 
@@ -48,7 +48,7 @@ class LeaseBookkeepingTest {
                         .toArray(Command[]::new));
         apply(put("a", 0, TTL));
         assertEquals(
-                new Outcome.Refused(new Objection.TooManyLeases(Limits.LEASES_MAX)),
+                new Outcome.Refused(new Rejection.TooManyLeases(Limits.LEASES_MAX)),
                 apply(
                         new Command.Clock(TTL),
                         new Command.GrantLease(1, TTL),

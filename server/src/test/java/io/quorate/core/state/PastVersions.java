@@ -2,6 +2,7 @@ package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Version;
+import io.quorate.core.state.mvcc.KeyValueView;
 
 import java.util.Optional;
 

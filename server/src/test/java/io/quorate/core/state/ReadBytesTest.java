@@ -8,9 +8,9 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.store.MemoryStore;
 
@@ -26,7 +26,7 @@ class ReadBytesTest {
     private static final int KEYS = Limits.ENTRY_READ_BYTES_MAX / Limits.VALUE_BYTES_MAX;
     private static final Bytes VALUE = Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]);
     private static final Outcome REFUSED =
-            new Outcome.Refused(new Objection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
+            new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
 
     private final KeyValueMachine machine = new KeyValueMachine(new MemoryStore());
 

@@ -58,7 +58,7 @@ class RepeatedScansTest {
         List<Command> batch = new ArrayList<>(puts());
         batch.add(txn(DELETE, COUNTS));
         assertInstanceOf(Outcome.Txn.class, apply(batch));
-        assertTrue(machine.lastWork() < 2 * MIB, machine.lastWork() + " bytes");
+        assertTrue(machine.lastBatchCost() < 2 * MIB, machine.lastBatchCost() + " bytes");
     }
 
     @Test

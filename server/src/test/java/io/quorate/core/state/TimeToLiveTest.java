@@ -9,11 +9,16 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Fence;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.store.Family;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.table.LeaseRows;
+import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
@@ -35,9 +40,9 @@ class TimeToLiveTest {
     private KeyValueMachine machine = new KeyValueMachine(store);
 
     @Test
-    void aKeyGoesWhenItsTimeIsOver() {
+    void aKeyExpiresAfterItsTtl() {
         apply(put("a", TTL), put("b", 2 * TTL), put("c", 0));
-        assertTrue(lease("a") >= LeaseTable.OF_ONE_KEY_MIN);
+        assertTrue(lease("a") >= LeaseTable.TTL_LEASE_ID_MIN);
         assertTrue(lease("a") != lease("b"));
         apply(new Command.Clock(TTL - 1));
         assertEquals(List.of("a", "b", "c"), keys());
@@ -51,7 +56,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void anotherPutIsAnotherLife() {
+    void anotherPutRestartsTheTtl() {
         apply(put("a", TTL), put("b", TTL), put("c", TTL));
         apply(new Command.Clock(TTL / 2));
         apply(put("a", TTL), put("b", 0), new Command.Delete(1, Bytes.utf8("c")), put("c", 0));
@@ -74,7 +79,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void keysOfATransactionHaveLivesOfTheirOwn() {
+    void keysOfATransactionHaveTtlsOfTheirOwn() {
         var nested = new Command.Txn(List.of(), List.of(put("c", 3 * TTL)), List.of());
         apply(
                 new Command.Txn(
@@ -99,18 +104,18 @@ class TimeToLiveTest {
                                         1, Bytes.utf8("b"), Bytes.EMPTY, 77, Previous.LEFT_OUT)),
                         List.of());
         assertEquals(
-                new Outcome.Refused(new Objection.UnknownLease(77)), apply(refused).getFirst());
+                new Outcome.Refused(new Rejection.UnknownLease(77)), apply(refused).getFirst());
         assertEquals(List.of(), keys());
         assertLeftNothing();
     }
 
     @Test
-    void isKeptAndLookedAtLikeAnyLease() {
+    void isRenewedAndQueriedLikeAnyLease() {
         apply(put("a", TTL));
         apply(new Command.Clock(TTL / 2));
         assertEquals(
                 new Outcome.Leased(lease("a"), TTL, TTL),
-                apply(new Command.KeepLease(lease("a"))).getFirst());
+                apply(new Command.KeepAliveLease(lease("a"))).getFirst());
         apply(new Command.Clock(TTL));
         assertEquals(List.of("a"), keys());
         assertEquals(
@@ -120,7 +125,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void isDoneOnceWithTheLifeOfTheFirst() {
+    void aDuplicatePutKeepsTheFirstTtl() {
         var client =
                 (Outcome.Registered)
                         apply(new Command.RegisterClient(9 * TTL, Command.Order.ANY)).getFirst();
@@ -151,18 +156,18 @@ class TimeToLiveTest {
         assertTrue(Limits.whyInvalid(put("a", Limits.TTL_NANOS_MAX + 1)).isPresent());
         var both = new Command.Put(1, Bytes.utf8("a"), Bytes.EMPTY, 7, TTL, Previous.LEFT_OUT);
         assertTrue(Limits.whyInvalid(both).isPresent());
-        long ofAnotherKey = LeaseTable.OF_ONE_KEY_MIN;
+        long ofAnotherKey = LeaseTable.TTL_LEASE_ID_MIN;
         var shared =
                 new Command.Put(1, Bytes.utf8("a"), Bytes.EMPTY, ofAnotherKey, Previous.LEFT_OUT);
         assertTrue(Limits.whyInvalid(shared).isPresent());
         assertTrue(Limits.whyInvalid(new Command.GrantLease(ofAnotherKey, TTL)).isPresent());
-        assertEquals(Optional.empty(), Limits.whyInvalid(new Command.KeepLease(ofAnotherKey)));
+        assertEquals(Optional.empty(), Limits.whyInvalid(new Command.KeepAliveLease(ofAnotherKey)));
     }
 
     @Test
     void isRefusedWhenThereAreTooManyLeases() {
         for (int i = 1; i <= Limits.LEASES_MAX; i++) apply(new Command.GrantLease(i, TTL));
-        var tooMany = new Outcome.Refused(new Objection.TooManyLeases(Limits.LEASES_MAX));
+        var tooMany = new Outcome.Refused(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         assertEquals(tooMany, apply(put("a", TTL)).getFirst());
         assertEquals(List.of(), keys());
         apply(new Command.RevokeLease(5), put("a", TTL));
@@ -171,13 +176,13 @@ class TimeToLiveTest {
 
     /** If this halted the node, it would do so at each start, before a snapshot could repair it. */
     @Test
-    void endsNoNodeWhoseStateLostWhatIsAttached() {
+    void aMissingAttachmentRowDoesNotHaltTheNode() {
         apply(put("a", TTL));
-        Bytes attached = LeaseRows.attached(lease("a"), Rows.latest(1, Bytes.utf8("a")));
+        Bytes attached = LeaseRows.attached(lease("a"), RowLayout.latest(1, Bytes.utf8("a")));
         StoreBatch loss = store.batch();
-        loss.delete(Family.META, attached);
+        loss.delete(ColumnFamily.META, attached);
         assertTrue(store.write(loss));
-        machine.moveTo(store); // As after a start, no cache knows the key.
+        machine.switchStore(store); // As after a start, no cache knows the key.
         apply(new Command.Clock(TTL));
         assertEquals(List.of(), machine.leases());
         assertEquals(List.of("a"), keys());
@@ -192,7 +197,8 @@ class TimeToLiveTest {
         assertEquals(OptionalLong.empty(), machine.nextDeadline());
         try (StoreView view = store.view();
                 StoreCursor rows =
-                        view.cursor(Family.META, LeaseRows.attachedBegin(0), LeaseRows.end())) {
+                        view.cursor(
+                                ColumnFamily.META, LeaseRows.attachedBegin(0), LeaseRows.end())) {
             assertFalse(rows.isValid());
         }
     }

@@ -19,12 +19,12 @@ import io.quorate.core.command.Compare;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Outcome.Branch;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Selection;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Entry;
@@ -196,7 +196,7 @@ class TxnTest {
     }
 
     @Test
-    void answersWithWhatAChangeSuperseded() {
+    void returnsPreviousVersions() {
         apply(put("a", "1"), put("b", "2"));
         var one = new Version(bytes("1"), 1, 1, 1, 0);
         assertEquals(
@@ -215,7 +215,7 @@ class TxnTest {
     }
 
     @Test
-    void looksAtSoManyKeysAndNotAtOneMore() {
+    void limitsTheKeysThatItReads() {
         for (int i = 0; i < Limits.ENTRY_KEYS_MAX; i++) apply(put("k" + i, ""));
         var all = new Keys.Range(1, Bytes.EMPTY, Bytes.EMPTY);
         var count = new Query(all, Long.MAX_VALUE, Query.Content.COUNT);
@@ -223,7 +223,7 @@ class TxnTest {
         assertEquals(Limits.ENTRY_KEYS_MAX, ((Outcome.Read) txn.results().getFirst()).count());
         apply(put("one more", ""));
         long before = machine.revision();
-        var refused = new Outcome.Refused(new Objection.TooManyKeys(Limits.ENTRY_KEYS_MAX));
+        var refused = new Outcome.Refused(new Rejection.TooManyKeys(Limits.ENTRY_KEYS_MAX));
         assertEquals(refused, apply(txn(put("a", "1"), count)));
         assertEquals(refused, apply(new Command.Delete(all, Previous.LEFT_OUT)));
         assertEquals(before, machine.revision());
@@ -231,13 +231,13 @@ class TxnTest {
     }
 
     @Test
-    void holdsSoManyBytesAndNotMoreButForOneVersion() {
+    void limitsTheBytesThatItHoldsExceptForOneVersion() {
         String half = "x".repeat(Limits.ENTRY_BYTES_MAX / 2);
         apply(put("a", half + half + "more"));
         assertEquals(new Outcome.Put(2), apply(put("a", half)));
         apply(put("b", half), put("c", half));
         var all = new Keys.Range(1, Bytes.EMPTY, Bytes.EMPTY);
-        var refused = new Outcome.Refused(new Objection.TooManyBytes(Limits.ENTRY_BYTES_MAX));
+        var refused = new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_BYTES_MAX));
         assertEquals(refused, apply(new Command.Delete(all, Previous.LEFT_OUT)));
         assertEquals(refused, apply(txn(new Query(all, 9, Query.Content.VALUES))));
         assertEquals(4, machine.revision());

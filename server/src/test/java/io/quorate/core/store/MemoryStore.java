@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class MemoryStore implements Store {
 
-    private Map<Family, NavigableMap<Bytes, Bytes>> rows = empty();
-    private Map<Family, NavigableMap<Bytes, Bytes>> durable = empty();
+    private Map<ColumnFamily, NavigableMap<Bytes, Bytes>> rows = empty();
+    private Map<ColumnFamily, NavigableMap<Bytes, Bytes>> durable = empty();
     private boolean shared;
 
     /** The open views of the current rows. Other threads may close them. */
@@ -32,9 +32,9 @@ public final class MemoryStore implements Store {
 
     private boolean closed;
 
-    private static Map<Family, NavigableMap<Bytes, Bytes>> empty() {
-        Map<Family, NavigableMap<Bytes, Bytes>> families = new EnumMap<>(Family.class);
-        for (Family family : Family.values()) families.put(family, new TreeMap<>());
+    private static Map<ColumnFamily, NavigableMap<Bytes, Bytes>> empty() {
+        Map<ColumnFamily, NavigableMap<Bytes, Bytes>> families = new EnumMap<>(ColumnFamily.class);
+        for (ColumnFamily family : ColumnFamily.values()) families.put(family, new TreeMap<>());
         return families;
     }
 
@@ -60,9 +60,9 @@ public final class MemoryStore implements Store {
     }
 
     /** Corrupts a row, in memory and in the durable copy. */
-    public void rot(Family family, Bytes key, Bytes value) {
+    public void corrupt(ColumnFamily family, Bytes key, Bytes value) {
         unshare();
-        Map<Family, NavigableMap<Bytes, Bytes>> kept = empty();
+        Map<ColumnFamily, NavigableMap<Bytes, Bytes>> kept = empty();
         durable.forEach((each, of) -> kept.get(each).putAll(of));
         durable = kept;
         rows.get(family).put(key, value);
@@ -75,13 +75,13 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public Optional<Bytes> get(Family family, Bytes key) {
+    public Optional<Bytes> get(ColumnFamily family, Bytes key) {
         requireOpen();
         return Optional.ofNullable(rows.get(family).get(key));
     }
 
     @Override
-    public Optional<Bytes> durable(Family family, Bytes key) {
+    public Optional<Bytes> durable(ColumnFamily family, Bytes key) {
         requireOpen();
         return Optional.ofNullable(durable.get(family).get(key));
     }
@@ -98,17 +98,17 @@ public final class MemoryStore implements Store {
         if (shared || views.get() > 0) unshare();
         for (Change change : ((Batch) batch).changes) {
             NavigableMap<Bytes, Bytes> family = rows.get(change.family);
-            switch (change.what) {
-                case What.Put(Bytes value) -> family.put(change.key, value);
-                case What.Delete() -> family.remove(change.key);
-                case What.DeleteUpTo(Bytes end) -> family.subMap(change.key, end).clear();
+            switch (change.mutation) {
+                case Mutation.Put(Bytes value) -> family.put(change.key, value);
+                case Mutation.Delete() -> family.remove(change.key);
+                case Mutation.DeleteUpTo(Bytes end) -> family.subMap(change.key, end).clear();
             }
         }
         return true;
     }
 
     private void unshare() {
-        Map<Family, NavigableMap<Bytes, Bytes>> own = new EnumMap<>(Family.class);
+        Map<ColumnFamily, NavigableMap<Bytes, Bytes>> own = new EnumMap<>(ColumnFamily.class);
         rows.forEach((family, of) -> own.put(family, new TreeMap<>(of)));
         rows = own;
         shared = false;
@@ -158,37 +158,37 @@ public final class MemoryStore implements Store {
         if (closed) throw new IllegalStateException("the store is closed");
     }
 
-    private sealed interface What {
-        record Put(Bytes value) implements What {}
+    private sealed interface Mutation {
+        record Put(Bytes value) implements Mutation {}
 
-        record Delete() implements What {}
+        record Delete() implements Mutation {}
 
-        record DeleteUpTo(Bytes end) implements What {}
+        record DeleteUpTo(Bytes end) implements Mutation {}
     }
 
-    private record Change(Family family, Bytes key, What what) {}
+    private record Change(ColumnFamily family, Bytes key, Mutation mutation) {}
 
     private static final class Batch implements StoreBatch {
 
         private final List<Change> changes = new ArrayList<>();
 
         @Override
-        public void put(Family family, Bytes key, Bytes first, Bytes second, Bytes third) {
+        public void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third) {
             var value = ByteBuffer.allocate(first.size() + second.size() + third.size());
             first.writeTo(value);
             second.writeTo(value);
             third.writeTo(value);
-            changes.add(new Change(family, copy(key), new What.Put(Bytes.wrap(value.array()))));
+            changes.add(new Change(family, copy(key), new Mutation.Put(Bytes.wrap(value.array()))));
         }
 
         @Override
-        public void delete(Family family, Bytes key) {
-            changes.add(new Change(family, copy(key), new What.Delete()));
+        public void delete(ColumnFamily family, Bytes key) {
+            changes.add(new Change(family, copy(key), new Mutation.Delete()));
         }
 
         @Override
-        public void deleteRange(Family family, Bytes from, Bytes to) {
-            changes.add(new Change(family, copy(from), new What.DeleteUpTo(copy(to))));
+        public void deleteRange(ColumnFamily family, Bytes from, Bytes to) {
+            changes.add(new Change(family, copy(from), new Mutation.DeleteUpTo(copy(to))));
         }
 
         @Override
@@ -203,23 +203,23 @@ public final class MemoryStore implements Store {
 
     private final class View implements StoreView {
 
-        private final Map<Family, NavigableMap<Bytes, Bytes>> frozen;
+        private final Map<ColumnFamily, NavigableMap<Bytes, Bytes>> frozen;
         private final AtomicInteger open = views;
         private boolean viewClosed;
 
-        View(Map<Family, NavigableMap<Bytes, Bytes>> frozen) {
+        View(Map<ColumnFamily, NavigableMap<Bytes, Bytes>> frozen) {
             this.frozen = frozen;
         }
 
         @Override
-        public Optional<Bytes> get(Family family, Bytes key) {
+        public Optional<Bytes> get(ColumnFamily family, Bytes key) {
             requireOpen();
             requireViewOpen();
             return Optional.ofNullable(frozen.get(family).get(key));
         }
 
         @Override
-        public StoreCursor cursor(Family family, Bytes from, Bytes to) {
+        public StoreCursor cursor(ColumnFamily family, Bytes from, Bytes to) {
             requireOpen();
             requireViewOpen();
             boolean isEmpty = from.compareTo(to) >= 0;
@@ -243,7 +243,7 @@ public final class MemoryStore implements Store {
 
         private final NavigableMap<Bytes, Bytes> range;
         private Optional<Map.Entry<Bytes, Bytes>> at;
-        private long passed = PASSES_PER_SEEK;
+        private long skipped = SKIPS_PER_SEEK;
 
         Cursor(NavigableMap<Bytes, Bytes> range, Bytes from) {
             this.range = range;
@@ -269,7 +269,7 @@ public final class MemoryStore implements Store {
         public void next() {
             requireOpen();
             at = Optional.ofNullable(range.higherEntry(row().getKey()));
-            passed += PASSES_PER_SEEK;
+            skipped += SKIPS_PER_SEEK;
         }
 
         @Override
@@ -278,10 +278,13 @@ public final class MemoryStore implements Store {
             at = Optional.ofNullable(range.ceilingEntry(key));
         }
 
-        /** Pretends that each step skipped many tombstones, so that tests exercise the cache of empty ranges. */
+        /**
+         * Pretends that each step skipped many tombstones, so that tests exercise the cache of
+         * empty ranges.
+         */
         @Override
-        public long passed() {
-            return passed;
+        public long skipped() {
+            return skipped;
         }
 
         private Map.Entry<Bytes, Bytes> row() {

@@ -51,7 +51,7 @@ public final class MeteredStore implements Store {
     }
 
     @Override
-    public Optional<Bytes> get(Family family, Bytes key) {
+    public Optional<Bytes> get(ColumnFamily family, Bytes key) {
         return read(key, store.get(family, key));
     }
 
@@ -70,12 +70,12 @@ public final class MeteredStore implements Store {
         StoreView view = store.view();
         return new StoreView() {
             @Override
-            public Optional<Bytes> get(Family family, Bytes key) {
+            public Optional<Bytes> get(ColumnFamily family, Bytes key) {
                 return read(key, view.get(family, key));
             }
 
             @Override
-            public StoreCursor cursor(Family family, Bytes from, Bytes to) {
+            public StoreCursor cursor(ColumnFamily family, Bytes from, Bytes to) {
                 return new Cursor(view.cursor(family, from, to), reads);
             }
 
@@ -92,7 +92,7 @@ public final class MeteredStore implements Store {
     }
 
     @Override
-    public Optional<Bytes> durable(Family family, Bytes key) {
+    public Optional<Bytes> durable(ColumnFamily family, Bytes key) {
         return read(key, store.durable(family, key));
     }
 
@@ -147,19 +147,19 @@ public final class MeteredStore implements Store {
 
     private record Batch(StoreBatch batch, Meter meter) implements StoreBatch {
         @Override
-        public void put(Family family, Bytes key, Bytes first, Bytes second, Bytes third) {
+        public void put(ColumnFamily family, Bytes key, Bytes first, Bytes second, Bytes third) {
             meter.count(key.size() + first.size() + second.size() + third.size());
             batch.put(family, key, first, second, third);
         }
 
         @Override
-        public void delete(Family family, Bytes key) {
+        public void delete(ColumnFamily family, Bytes key) {
             meter.count(key.size());
             batch.delete(family, key);
         }
 
         @Override
-        public void deleteRange(Family family, Bytes from, Bytes to) {
+        public void deleteRange(ColumnFamily family, Bytes from, Bytes to) {
             meter.count(from.size() + to.size());
             batch.deleteRange(family, from, to);
         }

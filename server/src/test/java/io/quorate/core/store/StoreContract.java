@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.Rows;
+import io.quorate.core.state.row.RowLayout;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,20 +50,20 @@ public abstract class StoreContract {
     @Test
     void showsARowOnceItsBatchIsWritten() {
         StoreBatch batch = store.batch();
-        batch.put(Family.LATEST, bytes("k"), bytes("v"));
-        assertEquals(Optional.empty(), store.get(Family.LATEST, bytes("k")));
+        batch.put(ColumnFamily.LATEST, bytes("k"), bytes("v"));
+        assertEquals(Optional.empty(), store.get(ColumnFamily.LATEST, bytes("k")));
         assertTrue(store.write(batch));
-        assertEquals(Optional.of(bytes("v")), store.get(Family.LATEST, bytes("k")));
+        assertEquals(Optional.of(bytes("v")), store.get(ColumnFamily.LATEST, bytes("k")));
     }
 
     @Test
     void keepsFamiliesApart() {
         StoreBatch batch = store.batch();
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             batch.put(family, bytes("k"), bytes(family.name()));
         }
         store.write(batch);
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             assertEquals(Optional.of(bytes(family.name())), store.get(family, bytes("k")));
             assertEquals(List.of("k=" + family.name()), rows(family));
         }
@@ -73,106 +73,106 @@ public abstract class StoreContract {
     void joinsAValueOfThreeParts() {
         StoreBatch batch = store.batch();
         batch.put(
-                Family.META,
+                ColumnFamily.META,
                 bytes("k"),
                 bytes("head-").slice(0, 4),
                 bytes("-body-").slice(1, 5),
                 bytes("-tail").slice(1, 5));
         store.write(batch);
-        assertEquals(Optional.of(bytes("headbodytail")), store.get(Family.META, bytes("k")));
+        assertEquals(Optional.of(bytes("headbodytail")), store.get(ColumnFamily.META, bytes("k")));
     }
 
     @Test
     void holdsAnEmptyValueApartFromNone() {
-        put(Family.META, "k", "");
-        assertEquals(Optional.of(Bytes.EMPTY), store.get(Family.META, bytes("k")));
-        assertEquals(Optional.empty(), store.get(Family.META, bytes("l")));
+        put(ColumnFamily.META, "k", "");
+        assertEquals(Optional.of(Bytes.EMPTY), store.get(ColumnFamily.META, bytes("k")));
+        assertEquals(Optional.empty(), store.get(ColumnFamily.META, bytes("l")));
     }
 
     @Test
     void letsTheLaterChangeOfABatchWin() {
         StoreBatch batch = store.batch();
-        batch.put(Family.LATEST, bytes("a"), bytes("1"));
-        batch.delete(Family.LATEST, bytes("a"));
-        batch.delete(Family.LATEST, bytes("b"));
-        batch.put(Family.LATEST, bytes("b"), bytes("2"));
-        batch.put(Family.LATEST, bytes("b"), bytes("3"));
+        batch.put(ColumnFamily.LATEST, bytes("a"), bytes("1"));
+        batch.delete(ColumnFamily.LATEST, bytes("a"));
+        batch.delete(ColumnFamily.LATEST, bytes("b"));
+        batch.put(ColumnFamily.LATEST, bytes("b"), bytes("2"));
+        batch.put(ColumnFamily.LATEST, bytes("b"), bytes("3"));
         store.write(batch);
-        assertEquals(List.of("b=3"), rows(Family.LATEST));
+        assertEquals(List.of("b=3"), rows(ColumnFamily.LATEST));
     }
 
     @Test
     void deletesARangeButNotItsEnd() {
-        for (String key : List.of("a", "b", "bb", "c", "d")) put(Family.CHANGES, key, "1");
-        put(Family.HISTORY, "b", "1");
+        for (String key : List.of("a", "b", "bb", "c", "d")) put(ColumnFamily.CHANGES, key, "1");
+        put(ColumnFamily.HISTORY, "b", "1");
         StoreBatch batch = store.batch();
-        batch.deleteRange(Family.CHANGES, bytes("b"), bytes("d"));
+        batch.deleteRange(ColumnFamily.CHANGES, bytes("b"), bytes("d"));
         assertTrue(store.write(batch));
-        assertEquals(List.of("a=1", "d=1"), rows(Family.CHANGES));
-        assertEquals(List.of("b=1"), rows(Family.HISTORY));
-        assertEquals(Optional.empty(), store.get(Family.CHANGES, bytes("bb")));
+        assertEquals(List.of("a=1", "d=1"), rows(ColumnFamily.CHANGES));
+        assertEquals(List.of("b=1"), rows(ColumnFamily.HISTORY));
+        assertEquals(Optional.empty(), store.get(ColumnFamily.CHANGES, bytes("bb")));
     }
 
     @Test
     void deletesOfARangeOnlyWhatComesBeforeInTheBatch() {
-        put(Family.CHANGES, "a", "1");
+        put(ColumnFamily.CHANGES, "a", "1");
         StoreBatch batch = store.batch();
-        batch.put(Family.CHANGES, bytes("b"), bytes("2"));
-        batch.deleteRange(Family.CHANGES, bytes("a"), bytes("c"));
-        batch.put(Family.CHANGES, bytes("b"), bytes("3"));
+        batch.put(ColumnFamily.CHANGES, bytes("b"), bytes("2"));
+        batch.deleteRange(ColumnFamily.CHANGES, bytes("a"), bytes("c"));
+        batch.put(ColumnFamily.CHANGES, bytes("b"), bytes("3"));
         store.write(batch);
-        assertEquals(List.of("b=3"), rows(Family.CHANGES));
+        assertEquals(List.of("b=3"), rows(ColumnFamily.CHANGES));
     }
 
     @Test
     void deletesARangeUnderAViewThatGoesOnToShowIt() {
-        put(Family.CHANGES, "a", "1");
-        put(Family.CHANGES, "b", "2");
+        put(ColumnFamily.CHANGES, "a", "1");
+        put(ColumnFamily.CHANGES, "b", "2");
         try (StoreView view = store.view()) {
             StoreBatch batch = store.batch();
-            batch.deleteRange(Family.CHANGES, bytes("a"), bytes("c"));
+            batch.deleteRange(ColumnFamily.CHANGES, bytes("a"), bytes("c"));
             store.write(batch);
             assertTrue(store.flush());
-            assertEquals(Optional.of(bytes("2")), view.get(Family.CHANGES, bytes("b")));
+            assertEquals(Optional.of(bytes("2")), view.get(ColumnFamily.CHANGES, bytes("b")));
         }
-        assertEquals(List.of(), rows(Family.CHANGES));
+        assertEquals(List.of(), rows(ColumnFamily.CHANGES));
     }
 
     @Test
     void keepsADeletedRangeFromComingBackAfterACrash() {
-        put(Family.CHANGES, "a", "1");
-        put(Family.CHANGES, "b", "2");
+        put(ColumnFamily.CHANGES, "a", "1");
+        put(ColumnFamily.CHANGES, "b", "2");
         assertTrue(store.flush());
         StoreBatch batch = store.batch();
-        batch.deleteRange(Family.CHANGES, bytes("a"), bytes("b"));
+        batch.deleteRange(ColumnFamily.CHANGES, bytes("a"), bytes("b"));
         store.write(batch);
         assertTrue(store.flush());
         store = crash(store);
-        assertEquals(List.of("b=2"), rows(Family.CHANGES));
+        assertEquals(List.of("b=2"), rows(ColumnFamily.CHANGES));
     }
 
     @Test
     void copiesWhatABatchIsGiven() {
         byte[] mine = {'v'};
         StoreBatch batch = store.batch();
-        batch.put(Family.META, bytes("k"), Bytes.wrap(mine));
+        batch.put(ColumnFamily.META, bytes("k"), Bytes.wrap(mine));
         mine[0] = 'x';
         store.write(batch);
-        assertEquals(Optional.of(bytes("v")), store.get(Family.META, bytes("k")));
+        assertEquals(Optional.of(bytes("v")), store.get(ColumnFamily.META, bytes("k")));
     }
 
     @Test
     void takesAClearedBatchAgain() {
         StoreBatch batch = store.batch();
-        batch.put(Family.META, bytes("a"), bytes("1"));
+        batch.put(ColumnFamily.META, bytes("a"), bytes("1"));
         store.write(batch);
         batch.clear();
-        batch.put(Family.META, bytes("b"), bytes("2"));
-        batch.delete(Family.META, bytes("c"));
-        put(Family.META, "a", "3");
+        batch.put(ColumnFamily.META, bytes("b"), bytes("2"));
+        batch.delete(ColumnFamily.META, bytes("c"));
+        put(ColumnFamily.META, "a", "3");
         store.write(batch);
-        assertEquals(Optional.of(bytes("3")), store.get(Family.META, bytes("a")));
-        assertEquals(Optional.of(bytes("2")), store.get(Family.META, bytes("b")));
+        assertEquals(Optional.of(bytes("3")), store.get(ColumnFamily.META, bytes("a")));
+        assertEquals(Optional.of(bytes("2")), store.get(ColumnFamily.META, bytes("b")));
     }
 
     @Test
@@ -183,7 +183,7 @@ public abstract class StoreContract {
         for (int size : sizes) {
             byte[] value = new byte[size];
             random.nextBytes(value);
-            batch.put(Family.LATEST, Bytes.wrap(new byte[size / 128 + 1]), Bytes.wrap(value));
+            batch.put(ColumnFamily.LATEST, Bytes.wrap(new byte[size / 128 + 1]), Bytes.wrap(value));
         }
         store.write(batch);
         random = new SplittableRandom(7);
@@ -192,7 +192,7 @@ public abstract class StoreContract {
             random.nextBytes(value);
             Bytes key = Bytes.wrap(new byte[size / 128 + 1]);
             if (size == 1 || size == 0 || size == 127) continue;
-            assertEquals(Optional.of(Bytes.wrap(value)), store.get(Family.LATEST, key));
+            assertEquals(Optional.of(Bytes.wrap(value)), store.get(ColumnFamily.LATEST, key));
         }
     }
 
@@ -205,12 +205,13 @@ public abstract class StoreContract {
             keys.add(Bytes.wrap(new byte[] {(byte) b, (byte) 0xFF}));
         }
         StoreBatch batch = store.batch();
-        for (Bytes key : keys.reversed()) batch.put(Family.HISTORY, key, key);
+        for (Bytes key : keys.reversed()) batch.put(ColumnFamily.HISTORY, key, key);
         store.write(batch);
         List<Bytes> seen = new ArrayList<>();
         try (StoreView view = store.view();
                 StoreCursor cursor =
-                        view.cursor(Family.HISTORY, FIRST, Bytes.wrap(new byte[] {-1, -1, -1}))) {
+                        view.cursor(
+                                ColumnFamily.HISTORY, FIRST, Bytes.wrap(new byte[] {-1, -1, -1}))) {
             for (; cursor.isValid(); cursor.next()) seen.add(cursor.key());
         }
         assertEquals(keys, seen);
@@ -218,9 +219,9 @@ public abstract class StoreContract {
 
     @Test
     void scansFromABoundUpToAnotherThatIsNotPartOfIt() {
-        for (String key : List.of("a", "b", "c", "d")) put(Family.LATEST, key, key);
+        for (String key : List.of("a", "b", "c", "d")) put(ColumnFamily.LATEST, key, key);
         try (StoreView view = store.view();
-                StoreCursor cursor = view.cursor(Family.LATEST, bytes("b"), bytes("d"))) {
+                StoreCursor cursor = view.cursor(ColumnFamily.LATEST, bytes("b"), bytes("d"))) {
             assertEquals(bytes("b"), cursor.key());
             cursor.next();
             assertEquals(bytes("c"), cursor.value());
@@ -232,9 +233,9 @@ public abstract class StoreContract {
 
     @Test
     void seeksForwardAndBack() {
-        for (String key : List.of("a", "c", "e")) put(Family.LATEST, key, key);
+        for (String key : List.of("a", "c", "e")) put(ColumnFamily.LATEST, key, key);
         try (StoreView view = store.view();
-                StoreCursor cursor = view.cursor(Family.LATEST, bytes("a"), bytes("f"))) {
+                StoreCursor cursor = view.cursor(ColumnFamily.LATEST, bytes("a"), bytes("f"))) {
             cursor.seek(bytes("d"));
             assertEquals(bytes("e"), cursor.key());
             cursor.seek(bytes("f"));
@@ -246,10 +247,10 @@ public abstract class StoreContract {
 
     @Test
     void finishesAScanOfNothingAtOnce() {
-        put(Family.LATEST, "b", "1");
+        put(ColumnFamily.LATEST, "b", "1");
         try (StoreView view = store.view();
-                StoreCursor before = view.cursor(Family.LATEST, bytes("a"), bytes("b"));
-                StoreCursor none = view.cursor(Family.LATEST, bytes("c"), bytes("a"))) {
+                StoreCursor before = view.cursor(ColumnFamily.LATEST, bytes("a"), bytes("b"));
+                StoreCursor none = view.cursor(ColumnFamily.LATEST, bytes("c"), bytes("a"))) {
             assertFalse(before.isValid());
             assertFalse(none.isValid());
         }
@@ -257,76 +258,76 @@ public abstract class StoreContract {
 
     @Test
     void freezesAView() {
-        put(Family.LATEST, "a", "1");
-        put(Family.META, "m", "1");
+        put(ColumnFamily.LATEST, "a", "1");
+        put(ColumnFamily.META, "m", "1");
         try (StoreView view = store.view()) {
-            put(Family.LATEST, "a", "2");
-            put(Family.LATEST, "b", "2");
+            put(ColumnFamily.LATEST, "a", "2");
+            put(ColumnFamily.LATEST, "b", "2");
             StoreBatch batch = store.batch();
-            batch.delete(Family.META, bytes("m"));
+            batch.delete(ColumnFamily.META, bytes("m"));
             store.write(batch);
             store.flush();
-            assertEquals(Optional.of(bytes("1")), view.get(Family.LATEST, bytes("a")));
-            assertEquals(Optional.of(bytes("1")), view.get(Family.META, bytes("m")));
-            assertEquals(List.of("a=1"), rows(view, Family.LATEST));
+            assertEquals(Optional.of(bytes("1")), view.get(ColumnFamily.LATEST, bytes("a")));
+            assertEquals(Optional.of(bytes("1")), view.get(ColumnFamily.META, bytes("m")));
+            assertEquals(List.of("a=1"), rows(view, ColumnFamily.LATEST));
         }
-        assertEquals(List.of("a=2", "b=2"), rows(Family.LATEST));
+        assertEquals(List.of("a=2", "b=2"), rows(ColumnFamily.LATEST));
     }
 
     @Test
     void losesWhatWasNotFlushedOfAllFamiliesAlike() {
         StoreBatch batch = store.batch();
-        for (Family family : Family.values()) batch.put(family, bytes("k"), bytes("1"));
+        for (ColumnFamily family : ColumnFamily.values()) batch.put(family, bytes("k"), bytes("1"));
         store.write(batch);
         store.flush();
         batch.clear();
-        for (Family family : Family.values()) batch.put(family, bytes("k"), bytes("2"));
+        for (ColumnFamily family : ColumnFamily.values()) batch.put(family, bytes("k"), bytes("2"));
         store.write(batch);
         store = crash(store);
-        for (Family family : Family.values()) {
+        for (ColumnFamily family : ColumnFamily.values()) {
             assertEquals(Optional.of(bytes("1")), store.get(family, bytes("k")));
         }
     }
 
     @Test
     void readsBackWhatIsDurableAndNotWhatIsWritten() {
-        put(Family.META, "k", "1");
-        assertEquals(Optional.empty(), store.durable(Family.META, bytes("k")));
+        put(ColumnFamily.META, "k", "1");
+        assertEquals(Optional.empty(), store.durable(ColumnFamily.META, bytes("k")));
         assertTrue(store.flush());
-        assertEquals(Optional.of(bytes("1")), store.durable(Family.META, bytes("k")));
-        put(Family.META, "k", "2");
-        assertEquals(Optional.of(bytes("1")), store.durable(Family.META, bytes("k")));
-        assertEquals(Optional.of(bytes("2")), store.get(Family.META, bytes("k")));
+        assertEquals(Optional.of(bytes("1")), store.durable(ColumnFamily.META, bytes("k")));
+        put(ColumnFamily.META, "k", "2");
+        assertEquals(Optional.of(bytes("1")), store.durable(ColumnFamily.META, bytes("k")));
+        assertEquals(Optional.of(bytes("2")), store.get(ColumnFamily.META, bytes("k")));
         store = crash(store);
-        assertEquals(Optional.of(bytes("1")), store.get(Family.META, bytes("k")));
+        assertEquals(Optional.of(bytes("1")), store.get(ColumnFamily.META, bytes("k")));
     }
 
     @Test
     void flushesAFamilyThatNothingWasWrittenTo() {
-        put(Family.LATEST, "k", "1");
+        put(ColumnFamily.LATEST, "k", "1");
         store.flush();
-        put(Family.META, "k", "2");
+        put(ColumnFamily.META, "k", "2");
         store.flush();
         store.flush();
         store = crash(store);
-        assertEquals(Optional.of(bytes("1")), store.get(Family.LATEST, bytes("k")));
-        assertEquals(Optional.of(bytes("2")), store.get(Family.META, bytes("k")));
+        assertEquals(Optional.of(bytes("1")), store.get(ColumnFamily.LATEST, bytes("k")));
+        assertEquals(Optional.of(bytes("2")), store.get(ColumnFamily.META, bytes("k")));
     }
 
     @Test
     void refusesABatchWholeWhileStalledAndTakesItAfterwards() {
-        put(Family.LATEST, "a", "1");
+        put(ColumnFamily.LATEST, "a", "1");
         stall(store);
         StoreBatch batch = store.batch();
-        batch.put(Family.LATEST, bytes("a"), bytes("2"));
-        batch.put(Family.META, bytes("m"), bytes("2"));
+        batch.put(ColumnFamily.LATEST, bytes("a"), bytes("2"));
+        batch.put(ColumnFamily.META, bytes("m"), bytes("2"));
         assertFalse(store.write(batch));
-        assertEquals(Optional.of(bytes("1")), store.get(Family.LATEST, bytes("a")));
-        assertEquals(Optional.empty(), store.get(Family.META, bytes("m")));
+        assertEquals(Optional.of(bytes("1")), store.get(ColumnFamily.LATEST, bytes("a")));
+        assertEquals(Optional.empty(), store.get(ColumnFamily.META, bytes("m")));
         unstall(store);
         assertTrue(store.write(batch));
-        assertEquals(Optional.of(bytes("2")), store.get(Family.LATEST, bytes("a")));
-        assertEquals(Optional.of(bytes("2")), store.get(Family.META, bytes("m")));
+        assertEquals(Optional.of(bytes("2")), store.get(ColumnFamily.LATEST, bytes("a")));
+        assertEquals(Optional.of(bytes("2")), store.get(ColumnFamily.META, bytes("m")));
     }
 
     @Test
@@ -336,7 +337,7 @@ public abstract class StoreContract {
         byte[] value = new byte[100_000];
         new SplittableRandom(3).nextBytes(value);
         StoreBatch batch = store.batch();
-        batch.put(Family.LATEST, bytes("k"), Bytes.wrap(value));
+        batch.put(ColumnFamily.LATEST, bytes("k"), Bytes.wrap(value));
         store.write(batch);
         store.flush();
         long grown = store.bytes() - before;
@@ -345,22 +346,22 @@ public abstract class StoreContract {
 
     @Test
     void revokesViewsWhenItIsClosed() {
-        put(Family.LATEST, "a", "1");
+        put(ColumnFamily.LATEST, "a", "1");
         StoreView view = store.view();
-        StoreCursor cursor = view.cursor(Family.LATEST, FIRST, LAST);
+        StoreCursor cursor = view.cursor(ColumnFamily.LATEST, FIRST, LAST);
         assertTrue(cursor.isValid());
         store.close();
-        assertThrows(IllegalStateException.class, () -> view.get(Family.LATEST, bytes("a")));
+        assertThrows(IllegalStateException.class, () -> view.get(ColumnFamily.LATEST, bytes("a")));
         assertThrows(IllegalStateException.class, cursor::next);
         assertThrows(IllegalStateException.class, () -> cursor.seek(bytes("a")));
         assertThrows(IllegalStateException.class, store::view);
-        assertThrows(IllegalStateException.class, () -> store.get(Family.LATEST, bytes("a")));
+        assertThrows(IllegalStateException.class, () -> store.get(ColumnFamily.LATEST, bytes("a")));
         cursor.close();
         view.close();
         store.close();
     }
 
-    protected void put(Family family, String key, String value) {
+    protected void put(ColumnFamily family, String key, String value) {
         StoreBatch batch = store.batch();
         batch.put(family, bytes(key), bytes(value));
         assertTrue(store.write(batch));
@@ -370,19 +371,19 @@ public abstract class StoreContract {
         return Bytes.utf8(text);
     }
 
-    private List<String> rows(Family family) {
+    private List<String> rows(ColumnFamily family) {
         try (StoreView view = store.view()) {
             return rows(view, family);
         }
     }
 
     /** The rows of a family whose keys are letters. */
-    private static List<String> rows(StoreView view, Family family) {
+    private static List<String> rows(StoreView view, ColumnFamily family) {
         List<String> rows = new ArrayList<>();
         try (StoreCursor cursor = view.cursor(family, bytes("a"), LAST)) {
             for (; cursor.isValid(); cursor.next()) {
                 String row = text(cursor.key()) + "=" + text(cursor.value());
-                if (!cursor.key().equals(Rows.FORMAT_KEY)) rows.add(row);
+                if (!cursor.key().equals(RowLayout.FORMAT_KEY)) rows.add(row);
             }
         }
         return rows;

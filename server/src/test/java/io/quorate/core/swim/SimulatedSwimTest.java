@@ -1,14 +1,14 @@
 package io.quorate.core.swim;
 
-import static io.quorate.core.swim.Gossipers.MILLI;
-import static io.quorate.core.swim.Gossipers.SECOND;
+import static io.quorate.core.swim.SwimCluster.MILLI;
+import static io.quorate.core.swim.SwimCluster.SECOND;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.core.swim.Gossipers.Judgement;
+import io.quorate.core.swim.SwimCluster.LivenessChange;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,34 +26,35 @@ import java.util.function.Consumer;
 final class SimulatedSwimTest {
 
     private static final int SEEDS = Integer.getInteger("swim.seeds", 25);
-    private static final Gossipers.Cut NO_UDP = (_, _, way) -> way == Way.DATAGRAM;
+    private static final SwimCluster.Cut NO_UDP = (_, _, way) -> way == SwimTransport.DATAGRAM;
 
-    private static void forEachSeed(int members, Consumer<Gossipers> test) {
+    private static void forEachSeed(int members, Consumer<SwimCluster> test) {
         for (int seed = 1; seed <= SEEDS; seed++) {
-            var cluster = new Gossipers(members, seed);
+            var cluster = new SwimCluster(members, seed);
             assertAll("seed " + seed, () -> test.accept(cluster));
         }
     }
 
     /** Kills member 0, and returns after how many milliseconds the last of the others knew it. */
-    private static long millisUntilAllKnow(Gossipers cluster, int members, long withinNanos) {
+    private static long millisUntilAllKnow(SwimCluster cluster, int members, long withinNanos) {
         long killed = cluster.now;
         cluster.kill(0);
         cluster.run(withinNanos);
-        List<Judgement> deaths = cluster.all(Verdict.DEAD);
+        List<LivenessChange> deaths = cluster.all(MemberLiveness.DEAD);
         assertEquals(
-                Collections.nCopies(members - 1, 0), deaths.stream().map(Judgement::of).toList());
+                Collections.nCopies(members - 1, 0),
+                deaths.stream().map(LivenessChange::of).toList());
         return (deaths.getLast().nanos() - killed) / MILLI;
     }
 
     @ParameterizedTest
     @CsvSource({"3, DATAGRAM", "5, DATAGRAM", "5, LINK"})
-    void allKnowOfADeathWithinTwoSeconds(int members, Way way) {
+    void allKnowOfADeathWithinTwoSeconds(int members, SwimTransport way) {
         var millis = new LongSummaryStatistics();
         forEachSeed(
                 members,
                 cluster -> {
-                    if (way == Way.LINK) cluster.cut = NO_UDP;
+                    if (way == SwimTransport.LINK) cluster.cut = NO_UDP;
                     cluster.run(2 * SECOND);
                     millis.accept(millisUntilAllKnow(cluster, members, 2 * SECOND));
                 });
@@ -65,19 +66,19 @@ final class SimulatedSwimTest {
     @ParameterizedTest
     @CsvSource({"3, 5", "5, 5"})
     void nobodyDiesInAnHourOfLoss(int members, int percent) {
-        var cluster = new Gossipers(members, 1);
+        var cluster = new SwimCluster(members, 1);
         cluster.loss = percent / 100.0;
         cluster.run(3_600 * SECOND);
-        assertEquals(List.of(), cluster.all(Verdict.DEAD));
+        assertEquals(List.of(), cluster.all(MemberLiveness.DEAD));
         System.out.printf(
                 "%d members, %d%% loss: %d suspicions%n",
-                members, percent, cluster.all(Verdict.SUSPECT).size());
+                members, percent, cluster.all(MemberLiveness.SUSPECT).size());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, 50, 500})
     void theLoadOfAMemberDoesNotGrowWithTheCluster(int members) {
-        var cluster = new Gossipers(members, 1);
+        var cluster = new SwimCluster(members, 1);
         cluster.link();
         double quiet = messagesPerSecond(cluster, members);
         cluster.loss = 0.05;
@@ -91,7 +92,7 @@ final class SimulatedSwimTest {
     }
 
     /** Of one member, over 12,500 probes of all. */
-    private static double messagesPerSecond(Gossipers cluster, int members) {
+    private static double messagesPerSecond(SwimCluster cluster, int members) {
         int memberSeconds = 2_500;
         cluster.messages = 0;
         cluster.run(memberSeconds * SECOND / members);
@@ -99,7 +100,7 @@ final class SimulatedSwimTest {
     }
 
     @Test
-    void heartbeatsSpareProbesAndADeathIsStillKnownWithinTwoSeconds() {
+    void heartbeatsReplaceProbesAndADeathIsStillKnownWithinTwoSeconds() {
         var millis = new LongSummaryStatistics();
         forEachSeed(
                 5,
@@ -117,7 +118,7 @@ final class SimulatedSwimTest {
 
     @Test
     void heartbeatsDoNotHideForEverThatDatagramsHaveStoppedPassing() {
-        var cluster = new Gossipers(3, 1);
+        var cluster = new SwimCluster(3, 1);
         cluster.hasHeartbeats = true;
         cluster.cut = NO_UDP;
         cluster.run(11 * SECOND);
@@ -135,18 +136,18 @@ final class SimulatedSwimTest {
                     cluster.cut = (_, _, _) -> false;
                     cluster.run(SECOND);
                     assertEquals(4, cluster.status(0).byDatagram().size());
-                    assertEquals(List.of(), cluster.judgements);
+                    assertEquals(List.of(), cluster.changes);
                 });
     }
 
     @Test
-    void witnessesVouchForAMemberThatOneCannotReach() {
+    void indirectProbesReachAMemberThatOneCannot() {
         forEachSeed(
                 3,
                 cluster -> {
                     cluster.cut = (from, to, _) -> from + to == 1;
                     cluster.run(5 * SECOND);
-                    assertEquals(List.of(), cluster.judgements);
+                    assertEquals(List.of(), cluster.changes);
                 });
     }
 
@@ -159,21 +160,23 @@ final class SimulatedSwimTest {
                     cluster.run(SECOND);
                     cluster.pause(0, 6 * SECOND);
                     cluster.run(7 * SECOND);
-                    assertEquals(4, cluster.all(Verdict.DEAD).size());
-                    assertTrue(cluster.judgements.stream().allMatch(each -> each.of() == 0));
+                    assertEquals(4, cluster.all(MemberLiveness.DEAD).size());
+                    assertTrue(cluster.changes.stream().allMatch(each -> each.of() == 0));
                     assertTrue(cluster.areAllAlive());
                 });
     }
 
     @Test
-    void aSlowMemberDoubtsItselfAndKillsNobody() {
+    void aSlowMemberLowersItsLocalHealthAndKillsNobody() {
         forEachSeed(
                 5,
                 cluster -> {
                     cluster.lagNanos = member -> member == 0 ? 2 * SECOND : 0;
                     cluster.run(12 * SECOND);
-                    assertEquals(8, cluster.status(0).slowness());
-                    assertTrue(cluster.all(Verdict.DEAD).stream().allMatch(each -> each.of() == 0));
+                    assertEquals(8, cluster.status(0).localHealthScore());
+                    assertTrue(
+                            cluster.all(MemberLiveness.DEAD).stream()
+                                    .allMatch(each -> each.of() == 0));
                 });
     }
 
@@ -188,7 +191,7 @@ final class SimulatedSwimTest {
                     cluster.cut = (_, _, _) -> false;
                     cluster.run(3 * SECOND);
                     assertTrue(cluster.areAllAlive());
-                    for (Judgement death : cluster.all(Verdict.DEAD))
+                    for (LivenessChange death : cluster.all(MemberLiveness.DEAD))
                         assertNotEquals(death.by() < 2, death.of() < 2);
                 });
     }
@@ -203,7 +206,7 @@ final class SimulatedSwimTest {
                         cluster.run(4 * SECOND);
                         cluster.start(0);
                         cluster.run(SECOND);
-                        assertEquals(2 * life, cluster.all(Verdict.DEAD).size());
+                        assertEquals(2 * life, cluster.all(MemberLiveness.DEAD).size());
                         assertTrue(cluster.areAllAlive());
                     }
                 });

@@ -1,13 +1,13 @@
 package io.quorate.core.swim;
 
-import static io.quorate.core.swim.Gossipers.MILLI;
-import static io.quorate.core.swim.Gossipers.PERIOD;
+import static io.quorate.core.swim.SwimCluster.MILLI;
+import static io.quorate.core.swim.SwimCluster.PERIOD;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
-import io.quorate.core.swim.SwimEffect.Judged;
+import io.quorate.core.swim.SwimEffect.LivenessChanged;
 import io.quorate.core.swim.SwimEffect.Send;
 import io.quorate.core.swim.SwimMessage.Kind;
 
@@ -29,20 +29,20 @@ final class SwimTest {
     private final Swim swim = new Swim(A, PERIOD, new SplittableRandom(1));
     private long now;
 
-    private List<SwimEffect> fromB(Kind kind, Probe probe, News... news) {
+    private List<SwimEffect> fromB(Kind kind, Probe probe, MemberUpdate... news) {
         var message = new SwimMessage(B, A, kind, probe, List.of(news));
-        return swim.step(now, new SwimInput.Received(message, Way.LINK));
+        return swim.step(now, new SwimInput.Received(message, SwimTransport.LINK));
     }
 
-    private static Send to(NodeId to, Kind kind, Probe probe, News... news) {
-        return new Send(new SwimMessage(A, to, kind, probe, List.of(news)), Way.LINK);
+    private static Send to(NodeId to, Kind kind, Probe probe, MemberUpdate... news) {
+        return new Send(new SwimMessage(A, to, kind, probe, List.of(news)), SwimTransport.LINK);
     }
 
     private List<SwimEffect> knows(NodeId... peers) {
         return swim.step(now, new SwimInput.Peers(List.of(peers)));
     }
 
-    private Verdict verdictOnBAt(long millis) {
+    private MemberLiveness verdictOnBAt(long millis) {
         now = millis * MILLI;
         while (swim.wakeNanos() <= now) swim.step(swim.wakeNanos(), new SwimInput.Tick(List.of()));
         return swim.status().on(B);
@@ -66,14 +66,15 @@ final class SwimTest {
     @Test
     void aMessageForAnotherMemberIsIgnored() {
         var message = new SwimMessage(B, C, Kind.PING, new Probe(B, C, 1), List.of());
-        assertEquals(List.of(), swim.step(0, new SwimInput.Received(message, Way.DATAGRAM)));
+        assertEquals(
+                List.of(), swim.step(0, new SwimInput.Received(message, SwimTransport.DATAGRAM)));
     }
 
     @Test
-    void aWitnessGivesAReceiptAndPassesThePingOn() {
+    void aRelaySendsAReceiptAndForwardsThePing() {
         knows(B, C);
         var probe = new Probe(B, C, 1);
-        News own = News.alive(A, 0);
+        MemberUpdate own = MemberUpdate.alive(A, 0);
         assertEquals(
                 List.of(to(B, Kind.RECEIPT, probe, own), to(C, Kind.PING, probe, own)),
                 fromB(Kind.PING, probe));
@@ -82,36 +83,42 @@ final class SwimTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 41, Integer.MAX_VALUE})
     void anyAccusationIsRefutedOnce(int incarnation) {
-        News accusation = News.alive(A, incarnation).accusedBy(B);
-        News refutation = News.alive(A, incarnation + 1);
+        MemberUpdate accusation = MemberUpdate.alive(A, incarnation).accusedBy(B);
+        MemberUpdate refutation = MemberUpdate.alive(A, incarnation + 1);
         for (int i = 0; i < 2; i++) {
             assertEquals(
                     List.of(to(B, Kind.ACK, OF_B, refutation)), fromB(Kind.PING, OF_B, accusation));
         }
-        assertEquals(refutation, accusation.join(refutation));
-        assertEquals(refutation, refutation.join(accusation));
+        assertEquals(refutation, accusation.merge(refutation));
+        assertEquals(refutation, refutation.merge(accusation));
         assertEquals(1, swim.status().refutations());
     }
 
     @Test
     void aLoneAccuserWaitsLongestHoweverOftenItAccuses() {
         knows(B);
-        assertEquals(Verdict.UNKNOWN, verdictOnBAt(1_999));
-        assertEquals(Verdict.SUSPECT, verdictOnBAt(2_000));
-        assertEquals(Verdict.SUSPECT, verdictOnBAt(6_799));
-        assertEquals(Verdict.DEAD, verdictOnBAt(6_800));
+        assertEquals(MemberLiveness.UNKNOWN, verdictOnBAt(1_999));
+        assertEquals(MemberLiveness.SUSPECT, verdictOnBAt(2_000));
+        assertEquals(MemberLiveness.SUSPECT, verdictOnBAt(6_799));
+        assertEquals(MemberLiveness.DEAD, verdictOnBAt(6_800));
     }
 
     @Test
-    void theDeadAreToldSoLongAfterTheRumourHasEnded() {
+    void theDeadAreNotifiedLongAfterTheGossipHasEnded() {
         knows(B);
-        assertEquals(Verdict.DEAD, verdictOnBAt(60_000));
+        assertEquals(MemberLiveness.DEAD, verdictOnBAt(60_000));
         assertEquals(
-                List.of(to(B, Kind.ACK, OF_B, News.alive(A, 0), News.alive(B, 0).accusedBy(A))),
-                fromB(Kind.PING, OF_B, News.alive(B, 0)));
+                List.of(
+                        to(
+                                B,
+                                Kind.ACK,
+                                OF_B,
+                                MemberUpdate.alive(A, 0),
+                                MemberUpdate.alive(B, 0).accusedBy(A))),
+                fromB(Kind.PING, OF_B, MemberUpdate.alive(B, 0)));
         assertEquals(
-                List.of(new Judged(B, Verdict.DEAD, Verdict.ALIVE)),
-                fromB(Kind.ACK, new Probe(A, B, 0), News.alive(B, 1)));
+                List.of(new LivenessChanged(B, MemberLiveness.DEAD, MemberLiveness.ALIVE)),
+                fromB(Kind.ACK, new Probe(A, B, 0), MemberUpdate.alive(B, 1)));
     }
 
     /** The pause begins during the final ping, or before it. */
@@ -119,18 +126,20 @@ final class SwimTest {
     @ValueSource(ints = {2_000, 6_750})
     void noSuspicionRunsOutInAPause(int millis) {
         knows(B);
-        assertEquals(Verdict.SUSPECT, verdictOnBAt(millis));
+        assertEquals(MemberLiveness.SUSPECT, verdictOnBAt(millis));
         swim.step(60_000 * MILLI, new SwimInput.Tick(List.of()));
-        assertEquals(Verdict.SUSPECT, verdictOnBAt(60_399));
-        assertEquals(Verdict.DEAD, verdictOnBAt(60_400));
+        assertEquals(MemberLiveness.SUSPECT, verdictOnBAt(60_399));
+        assertEquals(MemberLiveness.DEAD, verdictOnBAt(60_400));
     }
 
     @Test
-    void noNewsBringsARemovedMemberBack() {
+    void noUpdateBringsARemovedMemberBack() {
         knows(B);
         verdictOnBAt(2_000);
-        assertEquals(List.of(new Judged(B, Verdict.SUSPECT, Verdict.UNKNOWN)), knows());
-        assertEquals(List.of(), fromB(Kind.ACK, new Probe(A, B, 1), News.alive(B, 9)));
+        assertEquals(
+                List.of(new LivenessChanged(B, MemberLiveness.SUSPECT, MemberLiveness.UNKNOWN)),
+                knows());
+        assertEquals(List.of(), fromB(Kind.ACK, new Probe(A, B, 1), MemberUpdate.alive(B, 9)));
         assertEquals(now + Alarm.SLEEP_NANOS_MAX, swim.wakeNanos());
     }
 }

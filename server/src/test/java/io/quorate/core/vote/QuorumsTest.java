@@ -9,7 +9,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Membership;
 import io.quorate.core.engine.Membership.Purpose;
-import io.quorate.core.engine.Target;
+import io.quorate.core.engine.TargetMembership;
 
 import org.junit.jupiter.api.Test;
 
@@ -112,7 +112,7 @@ class QuorumsTest {
     @Test
     void aChangeMovesTheQuorumInThreeSteps() {
         Members before = Members.ofVoters(withoutAddress(nodes(0b00111)));
-        var target = new Target(withoutAddress(nodes(0b11100)), new TreeMap<>());
+        var target = new TargetMembership(withoutAddress(nodes(0b11100)), new TreeMap<>());
 
         Members learning = before.towards(target);
         assertQuorum(true, Quorums.of(learning), 0b00011);
@@ -136,7 +136,8 @@ class QuorumsTest {
         for (int oldVoters = 1; oldVoters < 1 << 4; oldVoters++) {
             for (int newVoters = 1; newVoters < 1 << 4; newVoters++) {
                 Members before = Members.ofVoters(withoutAddress(nodes(oldVoters)));
-                var target = new Target(withoutAddress(nodes(newVoters)), new TreeMap<>());
+                var target =
+                        new TargetMembership(withoutAddress(nodes(newVoters)), new TreeMap<>());
                 Members joint = before.towards(target).joint();
                 assertIntersect(Quorums.of(before), Quorums.of(joint));
                 assertIntersect(Quorums.of(joint), Quorums.of(joint.settled()));

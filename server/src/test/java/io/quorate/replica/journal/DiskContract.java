@@ -36,7 +36,7 @@ public abstract class DiskContract {
     public void whatWasWrittenIsReadBackAlsoByAnotherProcess() throws IOException {
         try (DiskFile file = disk().create("a", 100)) {
             file.write(7, buffer("seven"));
-            file.force();
+            file.sync();
             assertArrayEquals("seven".getBytes(UTF_8), read(file, 7, 5));
         }
         try (DiskFile file = reopened().open("a")) {
@@ -92,9 +92,9 @@ public abstract class DiskContract {
         Disk disk = disk();
         try (DiskFile file = disk.create("a", 10)) {
             disk.rename("a", "b");
-            disk.forceDirectory();
+            disk.syncDirectory();
             file.write(0, buffer("x"));
-            file.force();
+            file.sync();
         }
         assertEquals(names("b"), reopened().list());
         try (DiskFile file = reopened().open("b")) {
@@ -128,7 +128,7 @@ public abstract class DiskContract {
         Disk disk = disk();
         disk.create("a", 10).close();
         disk.delete("a");
-        disk.forceDirectory();
+        disk.syncDirectory();
         assertEquals(List.of(), reopened().list());
     }
 
@@ -137,15 +137,15 @@ public abstract class DiskContract {
         DiskFile file = disk().create("a", 10);
         file.close();
         assertThrows(IOException.class, () -> file.write(0, buffer("x")));
-        assertThrows(IOException.class, file::force);
+        assertThrows(IOException.class, file::sync);
         assertThrows(IOException.class, () -> file.read(0, ByteBuffer.allocate(1)));
     }
 
     /** More than any disk has. */
     @Test
-    public void aFileThatHasNoRoomIsRefusedAsSuch() throws IOException {
+    public void aFileThatDoesNotFitIsRefusedAsDiskFull() throws IOException {
         Disk disk = disk();
-        assertThrows(DiskFull.class, () -> disk.create("a", 1L << 60));
+        assertThrows(DiskFullException.class, () -> disk.create("a", 1L << 60));
     }
 
     /** The journal itself is part of the contract: it rolls, reopens and gives up segments. */
@@ -161,7 +161,7 @@ public abstract class DiskContract {
                 JournalModel model = workload.after(200);
                 var expected = model.recovered(group, model.released(group));
                 var found = journal.recovered(group, expected.base());
-                assertEquals(expected.promise(), found.promise());
+                assertEquals(expected.hardState(), found.hardState());
                 assertEquals(expected.tail(), found.tail());
             }
         }

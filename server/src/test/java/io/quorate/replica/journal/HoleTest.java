@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Hole;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalHole;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +34,7 @@ class HoleTest {
     private MemoryDisk disk = new MemoryDisk(1);
 
     @Test
-    void theLogStandsAsItDidBeforeTheHole() throws Exception {
+    void theLogIsAsItWasBeforeTheHole() throws Exception {
         write(promise(1), written(1, 1, 3), written(1, 4, 6), written(1, 7, 9));
         lose(2);
         assertEquals(found(1, entries(1, 1, 3)), recovered());
@@ -42,7 +42,7 @@ class HoleTest {
 
     @Test
     void whatTheHoleTookBackIsNotThereWithoutItsSuccessors() throws Exception {
-        write(promise(1), written(1, 1, 6), new Durable.Truncated(4), written(2, 4, 5));
+        write(promise(1), written(1, 1, 6), new JournalRecord.Truncated(4), written(2, 4, 5));
         lose(2);
         assertEquals(found(1, entries(1, 1, 6)), recovered());
     }
@@ -65,29 +65,29 @@ class HoleTest {
     void anotherGroupsPromiseIsNotForgottenEither() throws Exception {
         write(promise(1), written(1, 1, 3));
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.write(List.of(new Append(G2, List.of(promise(9)))));
-            journal.write(List.of(new Append(G1, List.of(written(1, 4, 4)))));
+            journal.write(List.of(new GroupAppend(G2, List.of(promise(9)))));
+            journal.write(List.of(new GroupAppend(G1, List.of(written(1, 4, 4)))));
         }
         lose(2);
         try (Journal journal = Journal.open(disk, SMALL)) {
-            assertEquals(Optional.of(new Hole(9)), journal.recovered(G2, LogId.NONE).hole());
+            assertEquals(Optional.of(new JournalHole(9)), journal.recovered(G2, LogId.NONE).hole());
         }
     }
 
     @Test
-    void aGroupThatLostAllItsRecordsHasTheHoleUntilItHasMendedIt() throws Exception {
+    void aGroupThatLostAllItsRecordsHasTheHoleUntilItHasRepairedIt() throws Exception {
         write(promise(1));
         writeAs(G2, promise(9));
         write(written(1, 1, 1));
         lose(1);
         try (Journal interrupted = Journal.open(disk, SMALL)) {
-            interrupted.enroll(Rosters.upTo(2));
+            interrupted.registerGroups(Rosters.upTo(2));
             interrupted.recovered(G1, LogId.NONE);
         }
-        write(new Durable.Mended());
+        write(new JournalRecord.Repaired());
         for (int i = 10; i < 120; i++) write(promise(i));
-        assertEquals(Optional.of(new Hole(9)), holeOf(G2));
-        writeAs(G2, new Durable.Mended());
+        assertEquals(Optional.of(new JournalHole(9)), holeOf(G2));
+        writeAs(G2, new JournalRecord.Repaired());
         assertEquals(Optional.empty(), holeOf(G2));
     }
 
@@ -101,35 +101,35 @@ class HoleTest {
         assertEquals(Optional.empty(), holeOf(G2));
     }
 
-    private void writeAs(GroupId group, Durable record) throws Exception {
+    private void writeAs(GroupId group, JournalRecord record) throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.write(List.of(new Append(group, List.of(record))));
+            journal.write(List.of(new GroupAppend(group, List.of(record))));
         }
     }
 
-    private Optional<Hole> holeOf(GroupId group) throws Exception {
+    private Optional<JournalHole> holeOf(GroupId group) throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.enroll(Rosters.upTo(group.value()));
+            journal.registerGroups(Rosters.upTo(group.value()));
             journal.recovered(G1, LogId.NONE);
             return journal.recovered(group, LogId.NONE).hole();
         }
     }
 
     @Test
-    void theLogGoesOnFromBeforeTheHoleAndStaysMendingUntilItSaysOtherwise() throws Exception {
+    void theLogGoesOnFromBeforeTheHoleAndStaysRepairingUntilItSaysOtherwise() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);
         write(promise(4), written(4, 4, 5));
         var goneOn = new ArrayList<>(entries(1, 1, 3));
         goneOn.addAll(entries(4, 4, 5));
         assertEquals(found(4, 3, goneOn), recovered());
-        write(new Durable.Mended(), written(4, 6, 6));
+        write(new JournalRecord.Repaired(), written(4, 6, 6));
         goneOn.addAll(entries(4, 6, 6));
-        assertEquals(new Recovered(given(4), LogId.NONE, goneOn), recovered());
+        assertEquals(new RecoveredState(given(4), LogId.NONE, goneOn), recovered());
     }
 
     @Test
-    void nothingIsDeletedBeforeAllIsMended() throws Exception {
+    void nothingIsDeletedBeforeAllIsRepaired() throws Exception {
         write(promise(1), written(1, 1, 3));
         for (int i = 4; i <= 120; i++) write(written(1, i, i));
         lose(2);
@@ -137,11 +137,11 @@ class HoleTest {
             journal.recovered(G1, LogId.NONE);
             long before = journal.bytes();
             for (int i = 3; i <= 120; i++) {
-                journal.write(List.of(new Append(G1, List.of(written(2, i + 1, i + 1)))));
+                journal.write(List.of(new GroupAppend(G1, List.of(written(2, i + 1, i + 1)))));
             }
             journal.release(G1, 120);
             assertTrue(journal.bytes() > before, "" + journal.bytes());
-            journal.write(List.of(new Append(G1, List.of(new Durable.Mended()))));
+            journal.write(List.of(new GroupAppend(G1, List.of(new JournalRecord.Repaired()))));
             journal.release(G1, 121);
             assertTrue(journal.bytes() < before, "" + journal.bytes());
         }
@@ -155,17 +155,27 @@ class HoleTest {
     void aSecondHoleOverTheFirstOnesEndIsAHoleFromTheFirst() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);
-        write(promise(4), written(4, 4, 5), new Durable.Mended(), promise(8), written(8, 6, 6));
+        write(
+                promise(4),
+                written(4, 4, 5),
+                new JournalRecord.Repaired(),
+                promise(8),
+                written(8, 6, 6));
         String second = disk.list().get(1).name();
         loseIn(second, 0);
         assertEquals(found(8, entries(1, 1, 3)), recovered());
     }
 
     @Test
-    void aHoleBehindWhatWasMendedBeginsThere() throws Exception {
+    void aHoleBehindWhatWasRepairedBeginsThere() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);
-        write(promise(4), written(4, 4, 5), new Durable.Mended(), written(4, 6, 6), promise(5));
+        write(
+                promise(4),
+                written(4, 4, 5),
+                new JournalRecord.Repaired(),
+                written(4, 6, 6),
+                promise(5));
         var goneOn = new ArrayList<>(entries(1, 1, 3));
         goneOn.addAll(entries(4, 4, 5));
         String second = disk.list().get(1).name();
@@ -176,7 +186,7 @@ class HoleTest {
 
     /** The same file system, restored and written to again, and then mixed with what was. */
     @Test
-    void segmentsOfTwoLivesOfOneJournalAreAHole() throws Exception {
+    void segmentsOfTwoIncarnationsOfOneJournalAreAHole() throws Exception {
         write(promise(3), written(1, 1, 3));
         MemoryDisk one = disk;
         MemoryDisk other = disk.copy(2);
@@ -186,9 +196,9 @@ class HoleTest {
         for (int i = 4; i <= 90; i++) write(written(3, i, i));
         assertEquals(one.list(), other.list());
         String last = one.list().getLast().name();
-        one.put(last, other.platter(last));
-        Recovered found = recovered();
-        assertEquals(Optional.of(new Hole(3)), found.hole());
+        one.put(last, other.rawBytes(last));
+        RecoveredState found = recovered();
+        assertEquals(Optional.of(new JournalHole(3)), found.hole());
         assertEquals(
                 entries(3, 4, 3 + found.tail().size() - 3),
                 found.tail().subList(3, found.tail().size()));
@@ -196,37 +206,42 @@ class HoleTest {
 
     @Test
     void aSnapshotBehindTheHoleLeavesATailThatDoesNotFollow() throws Exception {
-        write(promise(3), written(1, 1, 3), new Durable.Rebased(new LogId(3, 20)), promise(4));
+        write(
+                promise(3),
+                written(1, 1, 3),
+                new JournalRecord.Rebased(new LogId(3, 20)),
+                promise(4));
         lose(2);
         try (Journal journal = Journal.open(disk, SMALL)) {
-            Recovered found = journal.recovered(G1, new LogId(3, 20));
+            RecoveredState found = journal.recovered(G1, new LogId(3, 20));
             assertEquals(List.of(), found.tail());
             assertTrue(!found.tailFollows());
-            assertEquals(Optional.of(new Hole(4)), found.hole());
+            assertEquals(Optional.of(new JournalHole(4)), found.hole());
         }
     }
 
     @Test
     void theFirstBatchesMayBeLostLikeAnyOthers() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
-        damage(disk.list().getFirst().name(), Layout.SEGMENT_HEADER_BYTES);
+        damage(disk.list().getFirst().name(), JournalFormat.SEGMENT_HEADER_BYTES);
         assertEquals(found(3, List.of()), recovered());
         assertEquals(found(3, List.of()), recovered());
     }
 
     @Test
-    void whoHasNobodyToRepairItFromRefusesAndChangesNothing() throws Exception {
+    void aNodeWithoutPeersRefusesAHoleAndChangesNothing() throws Exception {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);
-        byte[] before = disk.platter(disk.list().getFirst().name()).clone();
+        byte[] before = disk.rawBytes(disk.list().getFirst().name()).clone();
         try (Journal journal = Journal.open(disk, SMALL)) {
-            JournalDamaged refused = assertThrows(JournalDamaged.class, journal::refuseHole);
+            JournalCorruptException refused =
+                    assertThrows(JournalCorruptException.class, journal::requireNoHole);
             assertTrue(refused.getMessage().contains("after batch 4"), "" + refused);
         }
         assertEquals(1, disk.list().size());
         assertEquals(
                 ByteBuffer.wrap(before),
-                ByteBuffer.wrap(disk.platter(disk.list().getFirst().name())));
+                ByteBuffer.wrap(disk.rawBytes(disk.list().getFirst().name())));
     }
 
     /** The power goes at every operation of the start that finds the hole, and of the one after. */
@@ -235,7 +250,7 @@ class HoleTest {
         write(promise(3), written(1, 1, 3), written(1, 4, 9), written(1, 10, 12));
         lose(2);
         MemoryDisk damaged = disk;
-        for (MemoryDisk.Kept kept : MemoryDisk.Kept.values()) {
+        for (MemoryDisk.Surviving kept : MemoryDisk.Surviving.values()) {
             int cuts = 0;
             for (boolean isCut = true; isCut; cuts++) {
                 disk = damaged.copy(cuts);
@@ -247,7 +262,7 @@ class HoleTest {
         }
     }
 
-    private boolean isCutWhileRecovering(MemoryDisk.Kept kept) throws Exception {
+    private boolean isCutWhileRecovering(MemoryDisk.Surviving kept) throws Exception {
         try {
             recovered();
             disk.cutPowerAt(Long.MAX_VALUE);
@@ -260,16 +275,16 @@ class HoleTest {
     }
 
     /** Each record is a batch of its own. */
-    private void write(Durable... records) throws Exception {
+    private void write(JournalRecord... records) throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             journal.recovered(G1, LogId.NONE);
-            for (Durable record : records) {
-                journal.write(List.of(new Append(G1, List.of(record))));
+            for (JournalRecord record : records) {
+                journal.write(List.of(new GroupAppend(G1, List.of(record))));
             }
         }
     }
 
-    private Recovered recovered() throws Exception {
+    private RecoveredState recovered() throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             return journal.recovered(G1, LogId.NONE);
         }
@@ -282,39 +297,42 @@ class HoleTest {
     }
 
     private void loseIn(String segment, int batch) throws Exception {
-        ByteBuffer buffer = ByteBuffer.wrap(disk.platter(segment)).order(ByteOrder.LITTLE_ENDIAN);
-        int at = Layout.SEGMENT_HEADER_BYTES;
+        ByteBuffer buffer = ByteBuffer.wrap(disk.rawBytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
+        int at = JournalFormat.SEGMENT_HEADER_BYTES;
         for (int i = 0; i < batch; i++) {
-            assertEquals(Layout.BATCH_MAGIC, buffer.getInt(at), segment + " has " + i + " batches");
-            int length = buffer.getInt(at + Layout.BATCH_LENGTH);
-            at += Layout.batchBytes(Layout.BATCH_HEADER_BYTES + length);
+            assertEquals(
+                    JournalFormat.BATCH_MAGIC,
+                    buffer.getInt(at),
+                    segment + " has " + i + " batches");
+            int length = buffer.getInt(at + JournalFormat.BATCH_LENGTH);
+            at += JournalFormat.batchBytes(JournalFormat.BATCH_HEADER_BYTES + length);
         }
-        damage(segment, at + Layout.BATCH_HEADER_BYTES);
+        damage(segment, at + JournalFormat.BATCH_HEADER_BYTES);
     }
 
     private void damage(String segment, int at) throws Exception {
-        disk.damage(segment, at, new byte[] {(byte) (disk.platter(segment)[at] ^ 1)});
+        disk.corrupt(segment, at, new byte[] {(byte) (disk.rawBytes(segment)[at] ^ 1)});
     }
 
-    private static Recovered found(long round, List<Entry> tail) {
+    private static RecoveredState found(long round, List<Entry> tail) {
         return found(round, round, tail);
     }
 
-    private static Recovered found(long promised, long round, List<Entry> tail) {
-        return new Recovered(given(promised), LogId.NONE, tail)
-                .withHole(Optional.of(new Hole(round)));
+    private static RecoveredState found(long promised, long round, List<Entry> tail) {
+        return new RecoveredState(given(promised), LogId.NONE, tail)
+                .withHole(Optional.of(new JournalHole(round)));
     }
 
-    private static Promise given(long round) {
-        return new Promise(round, Optional.of(N2));
+    private static HardState given(long round) {
+        return new HardState(round, Optional.of(N2));
     }
 
-    private static Durable.Promised promise(long round) {
-        return new Durable.Promised(given(round));
+    private static JournalRecord.Promised promise(long round) {
+        return new JournalRecord.Promised(given(round));
     }
 
-    private static Durable.Written written(long term, long from, long to) {
-        return new Durable.Written(entries(term, from, to));
+    private static JournalRecord.Written written(long term, long from, long to) {
+        return new JournalRecord.Written(entries(term, from, to));
     }
 
     private static List<Entry> entries(long term, long from, long to) {

@@ -1,11 +1,11 @@
 package io.quorate.replica.journal;
 
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import java.util.ArrayList;
 import java.util.TreeMap;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class JournalModel {
 
     private static final class Log {
-        Promise promise = Promise.NONE;
+        HardState promise = HardState.NONE;
         TreeMap<Long, Entry> entries = new TreeMap<>();
         long released;
     }
@@ -37,22 +37,23 @@ final class JournalModel {
         return logs.computeIfAbsent(group, absent -> new Log());
     }
 
-    void apply(GroupId group, Durable record) {
+    void apply(GroupId group, JournalRecord record) {
         Log log = of(group);
         switch (record) {
-            case Durable.Promised promised -> log.promise = promised.promise();
-            case Durable.Truncated truncated -> log.entries.tailMap(truncated.from(), true).clear();
-            case Durable.Rebased rebased -> {
+            case JournalRecord.Promised promised -> log.promise = promised.hardState();
+            case JournalRecord.Truncated truncated ->
+                    log.entries.tailMap(truncated.from(), true).clear();
+            case JournalRecord.Rebased rebased -> {
                 log.entries.clear();
                 log.released = rebased.base().index();
             }
-            case Durable.Mended mended -> {}
-            case Durable.Reaccepted _,
-                    Durable.Learned _,
-                    Durable.Committed _,
-                    Durable.Superseded _ ->
+            case JournalRecord.Repaired repaired -> {}
+            case JournalRecord.Reaccepted _,
+                    JournalRecord.Learned _,
+                    JournalRecord.Committed _,
+                    JournalRecord.Superseded _ ->
                     throw new AssertionError("no workload writes " + record);
-            case Durable.Written written -> {
+            case JournalRecord.Written written -> {
                 for (Entry entry : written.entries()) log.entries.put(entry.index(), entry);
             }
         }
@@ -74,9 +75,9 @@ final class JournalModel {
     }
 
     /** What a restart on a state machine that has applied up to a base is to find. */
-    Recovered recovered(GroupId group, long base) {
+    RecoveredState recovered(GroupId group, long base) {
         Log log = of(group);
-        return new Recovered(
+        return new RecoveredState(
                 log.promise,
                 new LogId(0, base),
                 new ArrayList<>(log.entries.tailMap(base, false).values()));

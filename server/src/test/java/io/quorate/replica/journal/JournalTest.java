@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
-import io.quorate.core.engine.Skipped;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.engine.SkippedEntries;
 
 import org.junit.jupiter.api.Test;
 
@@ -33,33 +33,33 @@ class JournalTest {
     private final MemoryDisk disk = new MemoryDisk(1);
 
     @Test
-    void bringsBackWhatWasWritten() throws Exception {
-        var promise = new Promise(7, Optional.of(new NodeId("n2")));
+    void recoversWhatWasWritten() throws Exception {
+        var promise = new HardState(7, Optional.of(new NodeId("n2")));
         try (Journal journal = Journal.open(disk, SMALL)) {
             journal.write(
                     List.of(
-                            append(G1, new Durable.Promised(promise), written(7, 1, 3)),
+                            append(G1, new JournalRecord.Promised(promise), written(7, 1, 3)),
                             append(G2, written(1, 1, 1))));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
             assertEquals(
-                    new Recovered(promise, LogId.NONE, entries(7, 1, 3)),
+                    new RecoveredState(promise, LogId.NONE, entries(7, 1, 3)),
                     journal.recovered(G1, LogId.NONE));
             assertEquals(
-                    new Recovered(Promise.NONE, LogId.NONE, entries(1, 1, 1)),
+                    new RecoveredState(HardState.NONE, LogId.NONE, entries(1, 1, 1)),
                     journal.recovered(G2, LogId.NONE));
         }
     }
 
     @Test
-    void tellsOnlyWhatStandsAboveTheBase() throws Exception {
+    void recoversOnlyEntriesAboveTheBase() throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             journal.write(List.of(append(G1, written(1, 1, 9))));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
             var base = new LogId(1, 6);
             assertEquals(
-                    new Recovered(Promise.NONE, base, entries(1, 7, 9)),
+                    new RecoveredState(HardState.NONE, base, entries(1, 7, 9)),
                     journal.recovered(G1, base));
         }
     }
@@ -96,7 +96,7 @@ class JournalTest {
     void aReplayBringsNoTruncatedEntryBack() throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             journal.write(List.of(append(G1, written(1, 1, 10))));
-            journal.write(List.of(append(G1, new Durable.Truncated(5), written(2, 5, 5))));
+            journal.write(List.of(append(G1, new JournalRecord.Truncated(5), written(2, 5, 5))));
             journal.release(G1, 5);
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
@@ -111,18 +111,21 @@ class JournalTest {
         try (Journal journal = Journal.open(disk, SMALL)) {
             journal.write(List.of(append(G1, written(1, 1, 10)), append(G2, written(1, 1, 3))));
             var base = new LogId(3, 7);
-            journal.write(List.of(append(G1, new Durable.Rebased(base), written(3, 8, 8))));
+            journal.write(List.of(append(G1, new JournalRecord.Rebased(base), written(3, 8, 8))));
             assertEquals(8, journal.lastIndex(G1));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
-            Recovered recovered = journal.recovered(G1, new LogId(3, 7));
+            RecoveredState recovered = journal.recovered(G1, new LogId(3, 7));
             assertEquals(entries(3, 8, 8), recovered.tail());
             assertTrue(recovered.tailFollows());
             assertEquals(entries(1, 1, 3), journal.recovered(G2, LogId.NONE).tail());
-            assertThrows(JournalDamaged.class, () -> journal.recovered(G1, new LogId(3, 6)));
+            assertThrows(
+                    JournalCorruptException.class, () -> journal.recovered(G1, new LogId(3, 6)));
             assertThrows(
                     InvariantViolation.class,
-                    () -> journal.write(List.of(append(G1, new Durable.Rebased(LogId.NONE)))));
+                    () ->
+                            journal.write(
+                                    List.of(append(G1, new JournalRecord.Rebased(LogId.NONE)))));
         }
     }
 
@@ -149,32 +152,32 @@ class JournalTest {
             journal.release(G1, 5);
             assertThrows(
                     InvariantViolation.class,
-                    () -> journal.write(List.of(append(G1, new Durable.Truncated(5)))));
-            journal.write(List.of(append(G1, new Durable.Truncated(6))));
+                    () -> journal.write(List.of(append(G1, new JournalRecord.Truncated(5)))));
+            journal.write(List.of(append(G1, new JournalRecord.Truncated(6))));
             assertEquals(5, journal.lastIndex(G1));
         }
     }
 
     /** In tenths of a second, and never less than was promised. */
     @Test
-    void bringsBackForHowLongSomethingWasPromised() throws Exception {
-        var hour = new Promise(7, Optional.empty(), 3_600_000_000_000L);
-        var rounded = new Promise(8, Optional.of(new NodeId("n2")), 200_000_001L);
+    void recoversTheDurationOfAPromise() throws Exception {
+        var hour = new HardState(7, Optional.empty(), 3_600_000_000_000L);
+        var rounded = new HardState(8, Optional.of(new NodeId("n2")), 200_000_001L);
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.write(List.of(append(G1, new Durable.Promised(hour))));
-            journal.write(List.of(append(G2, new Durable.Promised(rounded))));
+            journal.write(List.of(append(G1, new JournalRecord.Promised(hour))));
+            journal.write(List.of(append(G2, new JournalRecord.Promised(rounded))));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
-            assertEquals(hour, journal.recovered(G1, LogId.NONE).promise());
+            assertEquals(hour, journal.recovered(G1, LogId.NONE).hardState());
             assertEquals(
-                    new Promise(8, Optional.of(new NodeId("n2")), 300_000_000L),
-                    journal.recovered(G2, LogId.NONE).promise());
+                    new HardState(8, Optional.of(new NodeId("n2")), 300_000_000L),
+                    journal.recovered(G2, LogId.NONE).hardState());
         }
     }
 
     /** A member whose state machine takes nothing goes on for as long as its disk has space. */
     @Test
-    void bringsOfALongLogWhatFindsRoomInMemory() throws Exception {
+    void loadsOnlyWhatFitsInMemoryOfALongLog() throws Exception {
         var limits = new JournalLimits(16 << 20, 4 << 20);
         Bytes mebibyte = Bytes.wrap(new byte[1 << 20]);
         var membership = new Entry(new LogId(2, 3), Entry.Kind.MEMBERSHIP, Bytes.utf8("n1"));
@@ -182,17 +185,18 @@ class JournalTest {
             for (int index = 1; index <= 40; index++) {
                 Entry entry = Entry.command(index < 3 ? 1 : 2, index, mebibyte);
                 if (index == 3) entry = membership;
-                journal.write(List.of(append(G1, new Durable.Written(List.of(entry)))));
+                journal.write(List.of(append(G1, new JournalRecord.Written(List.of(entry)))));
             }
         }
         try (Journal journal = Journal.open(disk, limits)) {
-            Recovered recovered = journal.recovered(G1, LogId.NONE);
+            RecoveredState recovered = journal.recovered(G1, LogId.NONE);
             int brought = recovered.tail().size();
             long last = 40L - brought;
             assertTrue(brought > 24 && brought <= 32, "entries: " + brought);
             assertEquals(40, recovered.tail().getLast().index());
             assertEquals(
-                    new Skipped(List.of(new LogId(1, 2), new LogId(2, last)), List.of(membership)),
+                    new SkippedEntries(
+                            List.of(new LogId(1, 2), new LogId(2, last)), List.of(membership)),
                     recovered.skipped());
             assertEquals(1, journal.read(G1, last, last, 1).size());
         }
@@ -213,9 +217,9 @@ class JournalTest {
 
     @Test
     void deletesSegmentsOnlyWhenEveryGroupHasReleasedThem() throws Exception {
-        var promise = new Promise(3, Optional.empty());
+        var promise = new HardState(3, Optional.empty());
         try (Journal journal = Journal.open(disk, SMALL)) {
-            journal.write(List.of(append(G1, new Durable.Promised(promise))));
+            journal.write(List.of(append(G1, new JournalRecord.Promised(promise))));
             for (int i = 1; i <= 500; i++) {
                 journal.write(List.of(append(G1, written(1, i, i)), append(G2, written(1, i, i))));
             }
@@ -227,7 +231,7 @@ class JournalTest {
             assertEquals(401, journal.firstIndex(G2));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
-            assertEquals(promise, journal.recovered(G1, new LogId(1, 500)).promise());
+            assertEquals(promise, journal.recovered(G1, new LogId(1, 500)).hardState());
             assertEquals(500, journal.lastIndex(G1));
             assertEquals(entries(1, 401, 500), journal.recovered(G2, new LogId(1, 400)).tail());
         }
@@ -242,7 +246,8 @@ class JournalTest {
         try (Journal journal = Journal.open(disk, SMALL)) {
             var damaged =
                     assertThrows(
-                            JournalDamaged.class, () -> journal.recovered(G1, new LogId(1, 300)));
+                            JournalCorruptException.class,
+                            () -> journal.recovered(G1, new LogId(1, 300)));
             assertTrue(
                     damaged.getMessage().contains("durably applied only entry 300"), "" + damaged);
         }
@@ -252,7 +257,8 @@ class JournalTest {
     void saysSoIfItIsMissingWhileTheStateMachineIsThere() throws Exception {
         Journal.open(disk, SMALL).close();
         try (Journal journal = Journal.open(disk, SMALL)) {
-            assertThrows(JournalDamaged.class, () -> journal.recovered(G1, new LogId(1, 1)));
+            assertThrows(
+                    JournalCorruptException.class, () -> journal.recovered(G1, new LogId(1, 1)));
         }
     }
 
@@ -279,7 +285,7 @@ class JournalTest {
     }
 
     @Test
-    void oneWriteIsOneAppendAndOneForce() throws Exception {
+    void oneWriteIsOneAppendAndOneFsync() throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             long before = disk.operations();
             journal.write(List.of(append(G1, written(1, 1, 9)), append(G2, written(1, 1, 9))));
@@ -288,14 +294,14 @@ class JournalTest {
     }
 
     @Test
-    void aFailedForceOrWriteIsTheEndOfIt() throws Exception {
-        List<Append> first = List.of(append(G1, written(1, 1, 1)));
+    void aFailedFsyncOrWriteIsFatal() throws Exception {
+        List<GroupAppend> first = List.of(append(G1, written(1, 1, 1)));
         try (Journal journal = Journal.open(disk, SMALL)) {
-            disk.failForceFrom(disk.operations() + 1);
+            disk.failSyncFrom(disk.operations() + 1);
             assertThrows(IOException.class, () -> journal.write(first));
             long operations = disk.operations();
             assertThrows(IOException.class, () -> journal.write(first));
-            assertThrows(IOException.class, journal::force);
+            assertThrows(IOException.class, journal::sync);
             assertThrows(IOException.class, () -> journal.release(G1, 1));
             assertThrows(IOException.class, () -> read(journal, G1, 1, 1));
             assertEquals(operations, disk.operations());
@@ -309,16 +315,16 @@ class JournalTest {
 
     /** After a failed force the page cache shows what the disk does not have. */
     @Test
-    void whatARestartBringsBackIsDurable() throws Exception {
+    void whatARestartRecoversIsDurable() throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
-            disk.failForceFrom(disk.operations() + 1);
-            List<Append> first = List.of(append(G1, written(1, 1, 5)));
+            disk.failSyncFrom(disk.operations() + 1);
+            List<GroupAppend> first = List.of(append(G1, written(1, 1, 5)));
             assertThrows(IOException.class, () -> journal.write(first));
         }
         try (Journal journal = Journal.open(disk, SMALL)) {
             assertEquals(entries(1, 1, 5), journal.recovered(G1, LogId.NONE).tail());
         }
-        disk.losePower(MemoryDisk.Kept.NOTHING);
+        disk.losePower(MemoryDisk.Surviving.NOTHING);
         try (Journal journal = Journal.open(disk, SMALL)) {
             assertEquals(entries(1, 1, 5), journal.recovered(G1, LogId.NONE).tail());
         }
@@ -334,7 +340,7 @@ class JournalTest {
                     journal.write(List.of(append(G1, written(1, written + 1, written + 1))));
                     written++;
                 }
-            } catch (DiskFull e) {
+            } catch (DiskFullException e) {
                 assertEquals(entries(1, 1, written), read(journal, G1, 1, 1_000));
             }
             disk.capacity(Long.MAX_VALUE);
@@ -356,7 +362,7 @@ class JournalTest {
                     journal.write(List.of(append(G1, written(1, written + 1, written + 1))));
                     written++;
                 }
-            } catch (DiskFull e) {
+            } catch (DiskFullException e) {
                 journal.release(G1, 200);
             }
             assertTrue(disk.bytes() < full, "" + disk.bytes());
@@ -370,12 +376,12 @@ class JournalTest {
         return journal.read(group, from, to, Integer.MAX_VALUE);
     }
 
-    private static Append append(GroupId group, Durable... records) {
-        return new Append(group, List.of(records));
+    private static GroupAppend append(GroupId group, JournalRecord... records) {
+        return new GroupAppend(group, List.of(records));
     }
 
-    private static Durable.Written written(long term, long from, long to) {
-        return new Durable.Written(entries(term, from, to));
+    private static JournalRecord.Written written(long term, long from, long to) {
+        return new JournalRecord.Written(entries(term, from, to));
     }
 
     private static List<Entry> entries(long term, long from, long to) {

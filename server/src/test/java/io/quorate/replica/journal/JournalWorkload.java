@@ -2,11 +2,11 @@ package io.quorate.replica.journal;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class JournalWorkload {
     static final List<GroupId> GROUPS = List.of(RAFT, PAXOS);
 
     sealed interface Step {
-        record Write(List<Append> appends) implements Step {}
+        record Write(List<GroupAppend> appends) implements Step {}
 
         record Release(GroupId group, long index) implements Step {}
     }
@@ -71,8 +71,9 @@ final class JournalWorkload {
     static void apply(JournalModel model, Step step) {
         switch (step) {
             case Step.Write write -> {
-                for (Append append : write.appends()) {
-                    for (Durable record : append.records()) model.apply(append.group(), record);
+                for (GroupAppend append : write.appends()) {
+                    for (JournalRecord record : append.records())
+                        model.apply(append.group(), record);
                 }
             }
             case Step.Release release -> model.release(release.group(), release.index());
@@ -87,9 +88,9 @@ final class JournalWorkload {
         switch (step) {
             case Step.Release release -> state.release(release.group(), release.index());
             case Step.Write write -> {
-                for (Append append : write.appends()) {
-                    for (Durable record : append.records()) {
-                        for (Durable one : singly(record)) {
+                for (GroupAppend append : write.appends()) {
+                    for (JournalRecord record : append.records()) {
+                        for (JournalRecord one : singly(record)) {
                             state.apply(append.group(), one);
                             states.add(state.copy());
                         }
@@ -101,27 +102,28 @@ final class JournalWorkload {
         return states;
     }
 
-    private static List<Durable> singly(Durable record) {
-        if (!(record instanceof Durable.Written written)) return List.of(record);
-        List<Durable> singly = new ArrayList<>();
-        for (Entry entry : written.entries()) singly.add(new Durable.Written(List.of(entry)));
+    private static List<JournalRecord> singly(JournalRecord record) {
+        if (!(record instanceof JournalRecord.Written written)) return List.of(record);
+        List<JournalRecord> singly = new ArrayList<>();
+        for (Entry entry : written.entries()) singly.add(new JournalRecord.Written(List.of(entry)));
         return singly;
     }
 
     /** Whether a step is one batch, and so is kept whole or not at all. */
     static boolean isOneBatch(Step step, JournalLimits limits) {
         if (!(step instanceof Step.Write write)) return true;
-        long bytes = Layout.BATCH_HEADER_BYTES + 7 + Layout.BATCH_TRAILER_BYTES;
-        for (Append append : write.appends()) bytes += Layout.recordsBytes(append.records());
+        long bytes = JournalFormat.BATCH_HEADER_BYTES + 7 + JournalFormat.BATCH_TRAILER_BYTES;
+        for (GroupAppend append : write.appends())
+            bytes += JournalFormat.recordsBytes(append.records());
         return bytes <= limits.batchBytesMax();
     }
 
     private Step draw(JournalModel model) {
         if (random.nextInt(8) == 0) return release(model);
-        List<Append> appends = new ArrayList<>();
-        if (random.nextInt(4) != 0) appends.add(new Append(RAFT, raft(model)));
-        if (random.nextInt(3) == 0) appends.add(new Append(PAXOS, paxos(model)));
-        if (appends.isEmpty()) appends.add(new Append(RAFT, List.of(promise())));
+        List<GroupAppend> appends = new ArrayList<>();
+        if (random.nextInt(4) != 0) appends.add(new GroupAppend(RAFT, raft(model)));
+        if (random.nextInt(3) == 0) appends.add(new GroupAppend(PAXOS, paxos(model)));
+        if (appends.isEmpty()) appends.add(new GroupAppend(RAFT, List.of(promise())));
         return new Step.Write(appends);
     }
 
@@ -132,37 +134,37 @@ final class JournalWorkload {
         return new Step.Release(group, random.nextLong(from, to + 1));
     }
 
-    private Durable promise() {
+    private JournalRecord promise() {
         Optional<NodeId> node =
                 random.nextBoolean()
                         ? Optional.empty()
                         : Optional.of(new NodeId("n" + random.nextInt(1, 1_000)));
-        return new Durable.Promised(new Promise(++round, node));
+        return new JournalRecord.Promised(new HardState(++round, node));
     }
 
-    private List<Durable> raft(JournalModel model) {
-        List<Durable> records = new ArrayList<>();
+    private List<JournalRecord> raft(JournalModel model) {
+        List<JournalRecord> records = new ArrayList<>();
         long next = model.lastIndex(RAFT) + 1;
         if (random.nextInt(6) == 0) {
             records.add(promise());
             long released = model.released(RAFT);
             if (next > released + 1 && random.nextInt(3) != 0) {
                 next = random.nextLong(released + 1, next);
-                records.add(new Durable.Truncated(next));
+                records.add(new JournalRecord.Truncated(next));
             }
         }
         int count = random.nextInt(40) == 0 ? 30 : random.nextInt(1, 6);
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) entries.add(entry(next + i));
-        records.add(new Durable.Written(entries));
+        records.add(new JournalRecord.Written(entries));
         return records;
     }
 
-    private List<Durable> paxos(JournalModel model) {
-        List<Durable> records = new ArrayList<>();
+    private List<JournalRecord> paxos(JournalModel model) {
+        List<JournalRecord> records = new ArrayList<>();
         long lowest = model.released(PAXOS) + 1;
         for (int i = random.nextInt(1, 4); i > 0; i--) {
-            records.add(new Durable.Written(List.of(entry(lowest + random.nextInt(30)))));
+            records.add(new JournalRecord.Written(List.of(entry(lowest + random.nextInt(30)))));
         }
         return records;
     }

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.Durable;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Promise;
-import io.quorate.core.engine.Recovered;
+import io.quorate.core.engine.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ import java.util.Optional;
 class ManyGroupsTest {
     private static final GroupId G1 = new GroupId(1);
     private static final GroupId G2 = new GroupId(2);
-    private static final int ALL = Directory.HOMES_MAX + 1;
+    private static final int ALL = Directory.LOCATIONS_MAX + 1;
     private static final JournalLimits LIMITS = new JournalLimits(2 << 20, 512 << 10);
 
     private final MemoryDisk disk = new MemoryDisk(1);
@@ -33,7 +33,9 @@ class ManyGroupsTest {
         for (int start = 0; start < 3; start++) {
             try (Journal journal = open(Rosters.upTo(2))) {
                 journal.recovered(G1, LogId.NONE);
-                assertThrows(JournalDamaged.class, () -> journal.recovered(G2, new LogId(1, 5)));
+                assertThrows(
+                        JournalCorruptException.class,
+                        () -> journal.recovered(G2, new LogId(1, 5)));
             }
         }
     }
@@ -65,7 +67,7 @@ class ManyGroupsTest {
         try (Journal journal = open(Rosters.upTo(2))) {
             journal.write(List.of(vote(G2)));
         }
-        assertThrows(JournalDamaged.class, () -> open(Rosters.upTo(1)));
+        assertThrows(JournalCorruptException.class, () -> open(Rosters.upTo(1)));
     }
 
     @Test
@@ -90,7 +92,7 @@ class ManyGroupsTest {
             while (journal.currentSegment() < 12)
                 journal.write(List.of(entry(G1, ++last, 400_000)));
             disk.capacity(0);
-            while (journal.hasRoomFor(10_100)) journal.write(List.of(entry(G1, ++last, 10_000)));
+            while (journal.hasSpaceFor(10_100)) journal.write(List.of(entry(G1, ++last, 10_000)));
             for (int i = 1; i <= last; i++) journal.release(G1, i);
             assertEquals(LIMITS.segmentBytes(), journal.bytes());
         }
@@ -100,7 +102,7 @@ class ManyGroupsTest {
     void aRestartLoadsOnlyAShareOfEachLog() throws Exception {
         try (Journal journal = open(Rosters.upTo(ALL))) {
             for (int i = 1; i <= 10; i++) journal.write(List.of(entry(G2, i, 100_000)));
-            Recovered found = journal.recovered(G2, LogId.NONE);
+            RecoveredState found = journal.recovered(G2, LogId.NONE);
             assertEquals(List.of(new LogId(1, 7)), found.skipped().lastOfTerms());
             assertEquals(3, found.tail().size());
         }
@@ -108,17 +110,17 @@ class ManyGroupsTest {
 
     private Journal open(Directory roster) throws Exception {
         Journal journal = Journal.open(disk, LIMITS);
-        journal.enroll(roster);
+        journal.registerGroups(roster);
         return journal;
     }
 
-    private static Append vote(GroupId group) {
-        var promise = new Promise(1, Optional.of(new NodeId("n".repeat(63))));
-        return new Append(group, List.of(new Durable.Promised(promise)));
+    private static GroupAppend vote(GroupId group) {
+        var promise = new HardState(1, Optional.of(new NodeId("n".repeat(63))));
+        return new GroupAppend(group, List.of(new JournalRecord.Promised(promise)));
     }
 
-    private static Append entry(GroupId group, long index, int bytes) {
+    private static GroupAppend entry(GroupId group, long index, int bytes) {
         Entry entry = Entry.command(1, index, Bytes.wrap(new byte[bytes]));
-        return new Append(group, List.of(new Durable.Written(List.of(entry))));
+        return new GroupAppend(group, List.of(new JournalRecord.Written(List.of(entry))));
     }
 }

@@ -11,7 +11,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A disk in memory that can lose power. It knows, for each file, which sectors were written and not synced, and which changes of the directory were not; a power cut keeps of them what it is told
+ * A disk in memory that can lose power. It knows, for each file, which sectors were written and not
+ * synced, and which changes of the directory were not; a power cut keeps of them what it is told
  * to. Every operation that changes something is counted, and the power can go at any of them.
  */
 public final class MemoryDisk implements Disk {
@@ -20,7 +21,7 @@ public final class MemoryDisk implements Disk {
     public static final int SECTOR_BYTES = 512;
 
     /** What a power cut keeps of what was not synced. */
-    public enum Kept {
+    public enum Surviving {
         NOTHING,
         EVERYTHING,
         SOME_SECTORS,
@@ -66,7 +67,7 @@ public final class MemoryDisk implements Disk {
 
     private long operations;
     private long cutAt = Long.MAX_VALUE;
-    private long failForceAt = Long.MAX_VALUE;
+    private long failSyncAt = Long.MAX_VALUE;
     private long failWriteAt = Long.MAX_VALUE;
     private long capacity = Long.MAX_VALUE;
     private int epoch;
@@ -95,8 +96,8 @@ public final class MemoryDisk implements Disk {
     }
 
     /** The fsync that is the operation of this number, or the first one after it, fails. */
-    public void failForceFrom(long operation) {
-        failForceAt = operation;
+    public void failSyncFrom(long operation) {
+        failSyncAt = operation;
     }
 
     public void failWriteFrom(long operation) {
@@ -113,12 +114,12 @@ public final class MemoryDisk implements Disk {
     }
 
     /** Makes of the disk what is found after a power cut. Files that were open are not any more. */
-    public void losePower(Kept kept) {
+    public void losePower(Surviving surviving) {
         for (Change change : changes) {
-            if (keeps(kept)) change.applyTo(durableNames);
+            if (keeps(surviving)) change.applyTo(durableNames);
         }
         changes.clear();
-        for (Contents contents : durableNames.values()) settle(contents, kept);
+        for (Contents contents : durableNames.values()) settle(contents, surviving);
         names = new TreeMap<>(durableNames);
         lastWritten = null;
         cutAt = Long.MAX_VALUE;
@@ -128,39 +129,39 @@ public final class MemoryDisk implements Disk {
     /** The process ends: files are not open any more; what was not synced stays, and stays so. */
     public void endProcess() {
         cutAt = Long.MAX_VALUE;
-        failForceAt = Long.MAX_VALUE;
+        failSyncAt = Long.MAX_VALUE;
         failWriteAt = Long.MAX_VALUE;
         epoch++;
     }
 
-    private boolean keeps(Kept kept) {
-        return switch (kept) {
+    private boolean keeps(Surviving surviving) {
+        return switch (surviving) {
             case NOTHING -> false;
             case EVERYTHING, TORN_LAST_WRITE -> true;
             case SOME_SECTORS -> random.nextBoolean();
         };
     }
 
-    private void settle(Contents contents, Kept kept) {
-        if (contents.durable.length != contents.now.length && keeps(kept)) {
+    private void settle(Contents contents, Surviving surviving) {
+        if (contents.durable.length != contents.now.length && keeps(surviving)) {
             contents.durable = Arrays.copyOf(contents.durable, contents.now.length);
         }
-        if (kept == Kept.TORN_LAST_WRITE && contents == lastWritten) {
+        if (surviving == Surviving.TORN_LAST_WRITE && contents == lastWritten) {
             int torn = random.nextInt(beforeLastWrite.length + 1);
             int rest = beforeLastWrite.length - torn;
             System.arraycopy(beforeLastWrite, torn, contents.now, lastWriteAt + torn, rest);
         }
-        keepSectors(contents, kept);
+        keepSectors(contents, surviving);
         contents.dirty.clear();
         contents.now = contents.durable.clone();
     }
 
-    private void keepSectors(Contents contents, Kept kept) {
+    private void keepSectors(Contents contents, Surviving surviving) {
         BitSet dirty = contents.dirty;
         for (int s = dirty.nextSetBit(0); s >= 0; s = dirty.nextSetBit(s + 1)) {
             int from = s * SECTOR_BYTES;
             int to = Math.min(from + SECTOR_BYTES, contents.durable.length);
-            if (from < to && keeps(kept)) {
+            if (from < to && keeps(surviving)) {
                 System.arraycopy(contents.now, from, contents.durable, from, to - from);
             }
         }
@@ -188,7 +189,7 @@ public final class MemoryDisk implements Disk {
     @Override
     public DiskFile create(String name, long bytes) throws IOException {
         if (names.containsKey(name)) throw new IOException("there is a file " + name);
-        if (bytes() + bytes > capacity) throw new DiskFull("no room for " + name, null);
+        if (bytes() + bytes > capacity) throw new DiskFullException("no room for " + name, null);
         var contents = new Contents(new byte[(int) bytes]);
         contents.dirty.set(0, sectors(contents));
         change(names -> names.put(name, contents));
@@ -228,16 +229,16 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
-    public void forceDirectory() throws IOException {
+    public void syncDirectory() throws IOException {
         count();
-        failForce();
+        failSync();
         for (Change change : changes) change.applyTo(durableNames);
         changes.clear();
     }
 
-    private void failForce() throws IOException {
-        if (operations >= failForceAt) {
-            failForceAt = Long.MAX_VALUE;
+    private void failSync() throws IOException {
+        if (operations >= failSyncAt) {
+            failSyncAt = Long.MAX_VALUE;
             throw new IOException("Input/output error");
         }
     }
@@ -248,12 +249,12 @@ public final class MemoryDisk implements Disk {
     }
 
     /** The bytes of a file, to be corrupt by a test: what is changed here is durable. */
-    public byte[] platter(String name) throws IOException {
+    public byte[] rawBytes(String name) throws IOException {
         return contents(name).now;
     }
 
     /** Overwrites bytes of a file behind its owner's back, in the cache and on the platter. */
-    public void damage(String name, int offset, byte[] bytes) throws IOException {
+    public void corrupt(String name, int offset, byte[] bytes) throws IOException {
         Contents contents = contents(name);
         System.arraycopy(bytes, 0, contents.now, offset, bytes.length);
         int durably = Math.min(bytes.length, contents.durable.length - offset);
@@ -330,11 +331,11 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             mustBeOpen();
             count();
             try {
-                failForce();
+                failSync();
             } catch (IOException e) {
                 // As Linux does it: the pages count as clean, and nobody will write them.
                 contents.dirty.clear();
@@ -343,7 +344,7 @@ public final class MemoryDisk implements Disk {
             if (contents.durable.length != contents.now.length) {
                 contents.durable = contents.now.clone();
             } else {
-                keepSectors(contents, Kept.EVERYTHING);
+                keepSectors(contents, Surviving.EVERYTHING);
             }
             contents.dirty.clear();
         }

@@ -3,7 +3,7 @@ package io.quorate.replica.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorate.replica.journal.MemoryDisk.Kept;
+import io.quorate.replica.journal.MemoryDisk.Surviving;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,16 +36,16 @@ class MemoryDiskTest extends DiskContract {
     }
 
     @Test
-    void aPowerCutTakesWhatWasNotForced() throws IOException {
+    void aPowerCutLosesWhatWasNotSynced() throws IOException {
         DiskFile file = disk.create("a", 1024);
-        file.force();
-        disk.forceDirectory();
+        file.sync();
+        disk.syncDirectory();
         file.write(0, ByteBuffer.wrap(new byte[] {1}));
         disk.create("b", 10);
-        disk.losePower(Kept.NOTHING);
+        disk.losePower(Surviving.NOTHING);
         assertEquals(List.of(new Disk.Name("a", true)), disk.list());
-        assertEquals(0, disk.platter("a")[0]);
-        assertThrows(IOException.class, file::force);
+        assertEquals(0, disk.rawBytes("a")[0]);
+        assertThrows(IOException.class, file::sync);
     }
 
     @Test
@@ -54,13 +54,13 @@ class MemoryDiskTest extends DiskContract {
         for (int seed = 0; seed < 200; seed++) {
             var drawn = new MemoryDisk(seed);
             DiskFile file = drawn.create("a", 3 * MemoryDisk.SECTOR_BYTES);
-            file.force();
-            drawn.forceDirectory();
+            file.sync();
+            drawn.syncDirectory();
             byte[] ones = new byte[3 * MemoryDisk.SECTOR_BYTES];
             java.util.Arrays.fill(ones, (byte) 1);
             file.write(0, ByteBuffer.wrap(ones));
-            drawn.losePower(Kept.SOME_SECTORS);
-            byte[] found = drawn.platter("a");
+            drawn.losePower(Surviving.SOME_SECTORS);
+            byte[] found = drawn.rawBytes("a");
             outcomes.add("" + found[0] + found[512] + found[1024]);
         }
         assertEquals(8, outcomes.size(), outcomes::toString);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.Recovered;
-import io.quorate.replica.journal.MemoryDisk.Kept;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.replica.journal.MemoryDisk.Surviving;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class PowerCutTest {
 
     private static final JournalLimits SMALL = new JournalLimits(8 << 10, 2 << 10);
     private static final long SEED = Long.getLong("quorate.seed", 42);
-    private static final List<Kept> ALL_KEPT = List.of(Kept.values());
+    private static final List<Surviving> ALL_KEPT = List.of(Surviving.values());
     private static final int STEPS = 300;
 
     private final JournalWorkload workload = new JournalWorkload(SEED, STEPS);
@@ -33,7 +33,7 @@ class PowerCutTest {
         long operations = operationsOfAllSteps();
         assertTrue(operations > 700, "a workload of " + operations + " operations");
         for (long cut = 1; cut <= operations; cut++) {
-            for (Kept kept : ALL_KEPT) {
+            for (Surviving kept : ALL_KEPT) {
                 var disk = new MemoryDisk(cut);
                 int done = runUntilPowerIsCut(disk, cut);
                 disk.losePower(kept);
@@ -60,13 +60,13 @@ class PowerCutTest {
                 } catch (MemoryDisk.PowerCut expected) {
                     // Or the restart was quicker.
                 }
-                disk.losePower(Kept.NOTHING);
+                disk.losePower(Surviving.NOTHING);
                 checkAfterRestart(disk, done, "killed at " + kill + ", cut at step " + step);
             }
         }
     }
 
-    private static String replay(long cut, Kept kept) {
+    private static String replay(long cut, Surviving kept) {
         return "-Dquorate.seed=" + SEED + ", power cut at operation " + cut + ", kept " + kept;
     }
 
@@ -93,7 +93,7 @@ class PowerCutTest {
     private void checkAfterRestart(MemoryDisk disk, int done, String replay) throws Exception {
         try (Journal journal = Journal.open(disk, SMALL)) {
             check(journal, done, replay);
-        } catch (JournalDamaged e) {
+        } catch (JournalCorruptException e) {
             throw new AssertionError(replay, e);
         }
     }
@@ -126,23 +126,24 @@ class PowerCutTest {
             throws Exception {
         for (GroupId group : JournalWorkload.GROUPS) {
             long base = released.released(group);
-            Recovered found = recovered(journal, group, base);
+            RecoveredState found = recovered(journal, group, base);
             if (!found.equals(model.recovered(group, base))) return false;
         }
         return true;
     }
 
     /** The terms of what was applied are nothing to the model: nor whether the tail follows. */
-    private static Recovered recovered(Journal journal, GroupId group, long base) throws Exception {
-        Recovered found = journal.recovered(group, new LogId(0, base));
-        return new Recovered(found.promise(), found.base(), found.tail());
+    private static RecoveredState recovered(Journal journal, GroupId group, long base)
+            throws Exception {
+        RecoveredState found = journal.recovered(group, new LogId(0, base));
+        return new RecoveredState(found.hardState(), found.base(), found.tail());
     }
 
     private void cutPowerInRecovery(MemoryDisk disk, int done, String replay) throws Exception {
         var counting = disk.copy(1);
         Journal.open(counting, SMALL).close();
         for (long cut = 1; cut <= counting.operations(); cut++) {
-            Kept kept = ALL_KEPT.get((int) ((cut + done) % ALL_KEPT.size()));
+            Surviving kept = ALL_KEPT.get((int) ((cut + done) % ALL_KEPT.size()));
             var again = disk.copy(cut);
             again.cutPowerAt(cut);
             try {

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.GroupId;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Durability;
-import io.quorate.replica.Resident;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,20 +21,21 @@ final class DiskWatchdogTest {
     private static final GroupId SECOND = new GroupId(2);
 
     private long now;
-    private final Residents residents = new Residents(100, () -> now, _ -> {});
-    private final Durability journal = residents.watched(new PassPosts(_ -> {}, () -> false));
+    private final GroupScheduler residents = new GroupScheduler(100, () -> now, _ -> {});
+    private final JournalPort journal = residents.watched(new JournalBatcher(_ -> {}, () -> false));
     private final List<String> heard = moveIn(GroupId.FIRST);
 
     /** Returns the disk notifications that the new replica gets, and when. */
     private List<String> moveIn(GroupId group) {
         var stalls = new ArrayList<String>();
-        residents.moveIn(
+        residents.register(
                 group,
-                new Resident() {
+                new GroupReplica() {
                     @Override
-                    public void turn(long begun, Queue<Arrival> arrivals) {
+                    public void turn(long begun, Queue<ReplicaInput> arrivals) {
                         while (!arrivals.isEmpty()) {
-                            if (arrivals.remove() instanceof Arrival.DiskStall(boolean isStalled)) {
+                            if (arrivals.remove()
+                                    instanceof ReplicaInput.DiskStall(boolean isStalled)) {
                                 stalls.add(isStalled + " at " + begun / MILLI);
                             }
                         }
@@ -51,7 +52,7 @@ final class DiskWatchdogTest {
                     }
 
                     @Override
-                    public void refuse(Arrival.Request request) {}
+                    public void refuse(ReplicaInput.Request request) {}
                 });
         return stalls;
     }
@@ -71,23 +72,23 @@ final class DiskWatchdogTest {
     }
 
     @Test
-    void everyResidentHearsThatRecordsHaveWaitedForASecondAndThatTheDiskWorksAgain() {
+    void everyReplicaIsNotifiedOfAStallAfterASecondAndOfItsEnd() {
         persist(GroupId.FIRST, 1);
         run(3_000);
         List<String> late = moveIn(SECOND);
         run(1_000);
-        residents.post(GroupId.FIRST, new Arrival.Persisted(1));
+        residents.post(GroupId.FIRST, new ReplicaInput.Persisted(1));
         run(5_000);
         assertEquals(List.of("true at 1000", "false at 4000"), heard);
         assertEquals(List.of("true at 3000", "false at 4000"), late);
     }
 
     @Test
-    void aBusyDiskThatAnswersDoesNotHangAlthoughRecordsAlwaysWait() {
+    void aBusyDiskThatMakesProgressIsNotStalled() {
         for (long ticket = 1; ticket < 10; ticket++) {
             persist(GroupId.FIRST, ticket + 1);
             run(900);
-            residents.post(GroupId.FIRST, new Arrival.Persisted(ticket));
+            residents.post(GroupId.FIRST, new ReplicaInput.Persisted(ticket));
         }
         assertEquals(List.of(), heard);
     }
@@ -97,7 +98,7 @@ final class DiskWatchdogTest {
         for (long ticket = 1; ticket < 10; ticket++) {
             persist(GroupId.FIRST, ticket + 1);
             run(1_500);
-            residents.post(GroupId.FIRST, new Arrival.Persisted(ticket));
+            residents.post(GroupId.FIRST, new ReplicaInput.Persisted(ticket));
         }
         assertEquals(List.of("true at 1000"), heard);
     }
@@ -112,12 +113,12 @@ final class DiskWatchdogTest {
     }
 
     @Test
-    void recordsThatWaitForRoomOrBelongToAnEndedGroupAreNoStall() {
+    void recordsThatWaitForSpaceOrBelongToAnEndedGroupAreNoStall() {
         moveIn(SECOND);
         persist(SECOND, 1);
-        residents.moveOut(SECOND);
+        residents.unregister(SECOND);
         run(5_000);
-        residents.postAll(new Arrival.JournalRoom(false));
+        residents.postAll(new ReplicaInput.JournalSpace(false));
         persist(GroupId.FIRST, 1);
         run(5_000);
         assertEquals(List.of(), heard);

@@ -12,9 +12,9 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
-import io.quorate.core.dynamo.Condition;
-import io.quorate.core.dynamo.Ledger;
-import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
 import io.quorate.replica.node.StartupGate.Progress;
@@ -72,35 +72,39 @@ final class StartupGateTest {
 
     @Test
     void aReplicaOfARingIsBehindWhileItCanGetWhatItLacks() {
-        var level = new RingStatus.Peer(N2, Optional.of(Condition.SERVING), 0, false);
-        var ahead = new RingStatus.Peer(N3, Optional.of(Condition.SERVING), 0, true);
+        var level = new RingStatus.Peer(N2, Optional.of(ReplicaCondition.SERVING), 0, false);
+        var ahead = new RingStatus.Peer(N3, Optional.of(ReplicaCondition.SERVING), 0, true);
         var silent = new RingStatus.Peer(N3, Optional.empty(), 0, false);
-        assertEquals(CAUGHT_UP, inRing(Condition.SERVING, level, silent));
-        assertEquals(BEHIND, inRing(Condition.SERVING, level, ahead));
-        assertEquals(UNAVAILABLE, inRing(Condition.SERVING, silent));
-        assertEquals(BEHIND, inRing(Condition.JOINING));
-        assertEquals(BEHIND, inRing(Condition.JOINING, level, ahead));
-        assertEquals(UNAVAILABLE, inRing(Condition.JOINING, level, silent));
-        assertEquals(CAUGHT_UP, inRing(Condition.OUTSIDE));
+        assertEquals(CAUGHT_UP, inRing(ReplicaCondition.SERVING, level, silent));
+        assertEquals(BEHIND, inRing(ReplicaCondition.SERVING, level, ahead));
+        assertEquals(UNAVAILABLE, inRing(ReplicaCondition.SERVING, silent));
+        assertEquals(BEHIND, inRing(ReplicaCondition.JOINING));
+        assertEquals(BEHIND, inRing(ReplicaCondition.JOINING, level, ahead));
+        assertEquals(UNAVAILABLE, inRing(ReplicaCondition.JOINING, level, silent));
+        assertEquals(CAUGHT_UP, inRing(ReplicaCondition.OUTSIDE));
     }
 
     @Test
     void aReplicaOnAFullDiskCannotGetWhatItLacks() {
-        var level = new RingStatus.Peer(N2, Optional.of(Condition.SERVING), 0, false);
-        var ahead = new RingStatus.Peer(N3, Optional.of(Condition.SERVING), 0, true);
-        assertEquals(CAUGHT_UP, CatchUpCheck.of(status(Condition.SERVING, level), false));
-        assertEquals(UNAVAILABLE, CatchUpCheck.of(status(Condition.SERVING, level, ahead), false));
-        assertEquals(UNAVAILABLE, CatchUpCheck.of(status(Condition.JOINING, level, ahead), false));
+        var level = new RingStatus.Peer(N2, Optional.of(ReplicaCondition.SERVING), 0, false);
+        var ahead = new RingStatus.Peer(N3, Optional.of(ReplicaCondition.SERVING), 0, true);
+        assertEquals(CAUGHT_UP, CatchUpCheck.of(status(ReplicaCondition.SERVING, level), false));
+        assertEquals(
+                UNAVAILABLE,
+                CatchUpCheck.of(status(ReplicaCondition.SERVING, level, ahead), false));
+        assertEquals(
+                UNAVAILABLE,
+                CatchUpCheck.of(status(ReplicaCondition.JOINING, level, ahead), false));
     }
 
-    private static Progress inRing(Condition condition, RingStatus.Peer... peers) {
+    private static Progress inRing(ReplicaCondition condition, RingStatus.Peer... peers) {
         return CatchUpCheck.of(status(condition, peers), true);
     }
 
-    private static RingStatus status(Condition condition, RingStatus.Peer... peers) {
+    private static RingStatus status(ReplicaCondition condition, RingStatus.Peer... peers) {
         var settings = new RingSettings(3, 2, 2, RingSettings.Conflict.SIBLINGS);
         Bytes secret = Bytes.wrap(new byte[Ring.SECRET_BYTES]);
-        Ring ring = Ring.found(settings, secret, List.of(N1, N2, N3), Zones.NONE);
-        return RingStatus.of(Ledger.first(ring, N1), condition, List.of(peers), Map.of());
+        Ring ring = Ring.create(settings, secret, List.of(N1, N2, N3), Zones.NONE);
+        return RingStatus.of(RingMetadata.initial(ring, N1), condition, List.of(peers), Map.of());
     }
 }

@@ -1,5 +1,5 @@
 package io.quorate.replica.offender;
 
-import io.quorate.boot.KvdConfig;
+import io.quorate.boot.config.KvdConfig;
 
 public record SeesBootFromRing2(KvdConfig config) {}

@@ -30,7 +30,7 @@ class ManifestTest {
     }
 
     @Test
-    void comesBackFromItsBytes() throws Exception {
+    void roundTrips() throws Exception {
         assertEquals(manifest(), Manifest.decode(manifest().encode()));
         assertEquals((1L << 40) + 16, manifest().bytes());
     }
@@ -57,12 +57,12 @@ class ManifestTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ".", "..", "../x", "a/b", "/etc/passwd", ".x", "a\\b", "a\0b", "\u00e4"})
-    void aFilesNameLeadsNowhere(String name) {
+    void aFileNameCannotLeaveTheDirectory(String name) {
         assertThrows(IllegalArgumentException.class, () -> new SnapshotFile(name, 1, HASH));
     }
 
     @Test
-    void twoFilesOfOneNameAreNoSnapshot() {
+    void duplicateFileNamesAreRefused() {
         var file = new SnapshotFile("CURRENT", 16, HASH);
         assertThrows(
                 IllegalArgumentException.class,
@@ -70,7 +70,7 @@ class ManifestTest {
     }
 
     @Test
-    void aSnapshotOfNothingIsNone() {
+    void anEmptySnapshotIsRefused() {
         List<SnapshotFile> files = manifest().files();
         assertThrows(IllegalArgumentException.class, () -> new Manifest(LogId.NONE, 0, files));
         assertThrows(
@@ -78,7 +78,7 @@ class ManifestTest {
     }
 
     @Test
-    void bytesThatAreNoneAreRefusedAndNothingElseHappens() {
+    void malformedBytesAreRefusedCleanly() {
         byte[] sound = manifest().encode().toArray();
         for (int length = 0; length < sound.length; length++) {
             Bytes cut = Bytes.wrap(Arrays.copyOf(sound, length));

@@ -1,6 +1,6 @@
 package io.quorate.replica.watch;
 
-import io.quorate.core.state.KeyEvent;
+import io.quorate.core.state.mvcc.KeyEvent;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,12 +9,12 @@ import java.util.Optional;
 /** A sink that keeps what it was sent, and takes as much at a time as the test lets it. */
 public final class RecordingSink implements WatchSink {
 
-    private final List<Sending> sendings = new ArrayList<>();
+    private final List<WatchBatch> batches = new ArrayList<>();
     private Optional<WatchEnd> end = Optional.empty();
-    private int room;
+    private int capacity;
 
-    public RecordingSink(int room) {
-        this.room = room;
+    public RecordingSink(int capacity) {
+        this.capacity = capacity;
     }
 
     /** A sink without a limit. */
@@ -23,19 +23,19 @@ public final class RecordingSink implements WatchSink {
     }
 
     /** Accepts this many more batches. */
-    void takes(int more) {
-        room += more;
+    void addCapacity(int more) {
+        capacity += more;
     }
 
     @Override
     public boolean isReady() {
-        return room > 0;
+        return capacity > 0;
     }
 
     @Override
-    public void send(Sending sending) {
-        room--;
-        sendings.add(sending);
+    public void send(WatchBatch batch) {
+        capacity--;
+        batches.add(batch);
     }
 
     @Override
@@ -43,16 +43,16 @@ public final class RecordingSink implements WatchSink {
         end = Optional.of(why);
     }
 
-    List<Sending> sendings() {
-        return sendings;
+    List<WatchBatch> batches() {
+        return batches;
     }
 
     List<KeyEvent> events() {
-        return sendings.stream().flatMap(sending -> sending.events().stream()).toList();
+        return batches.stream().flatMap(batch -> batch.events().stream()).toList();
     }
 
     long through() {
-        return sendings.isEmpty() ? -1 : sendings.getLast().through();
+        return batches.isEmpty() ? -1 : batches.getLast().through();
     }
 
     Optional<WatchEnd> end() {

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
-import io.quorate.core.state.Interest;
-import io.quorate.core.state.KeySpan;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.WatchSelector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +27,8 @@ final class WatchCostTest {
 
     @ParameterizedTest
     @EnumSource
-    void aBatchPaysForEachWatchOfItsKeysOnce(Interest.Kinds kinds) {
-        var all = new Interest(range("k", "l").span(), kinds, Interest.Previous.LEFT_OUT);
+    void aBatchPaysForEachWatchOfItsKeysOnce(WatchSelector.Kinds kinds) {
+        var all = new WatchSelector(range("k", "l").span(), kinds, WatchSelector.Previous.LEFT_OUT);
         for (int i = 0; i < MANY; i++) machine.hub.open(all, 0, SELDOM, RecordingSink.endless());
         machine.settle();
         machine.apply(
@@ -38,8 +38,8 @@ final class WatchCostTest {
 
     /** A row has two bytes for each zero of its key, and a watch two such rows. */
     @Test
-    void aWatchOfALongKeyTakesSeveralPlaces() {
-        var longest = Interest.inAll(KeySpan.ofKey(1, Bytes.wrap(new byte[8 << 10])));
+    void aWatchOfALongKeyCountsSeveralTimes() {
+        var longest = WatchSelector.allOf(KeySpan.ofKey(1, Bytes.wrap(new byte[8 << 10])));
         int open = 0;
         while (machine.hub.open(longest, 0, SELDOM, RecordingSink.endless()).isPresent()) open++;
         assertEquals(Math.ceilDiv(WatchLimits.defaults().watchesMax(), 17), open);

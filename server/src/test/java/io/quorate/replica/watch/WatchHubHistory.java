@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.command.Command;
-import io.quorate.core.state.Interest;
+import io.quorate.core.state.mvcc.WatchSelector;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +25,11 @@ final class WatchHubHistory {
     private static final int STEPS = 300;
     private static final String KEYS = "abcde";
 
-    private record Watching(Interest interest, long from, long id, RecordingSink sink) {}
+    private record OpenWatch(WatchSelector filter, long from, long id, RecordingSink sink) {}
 
     private final SplittableRandom random;
     private final WatchedMachine machine;
-    private final List<Watching> watching = new ArrayList<>();
+    private final List<OpenWatch> watches = new ArrayList<>();
     private final List<WatchSignal> pages = new ArrayList<>();
     private long nowNanos;
 
@@ -69,15 +69,15 @@ final class WatchHubHistory {
                 case 8, 9 -> machine.turn();
                 default -> machine.apply(commands());
             }
-            watching.forEach(this::comparePart);
+            watches.forEach(this::comparePart);
         }
-        for (Watching each : watching) {
-            each.sink().takes(1_000_000);
-            machine.hub.take(new WatchSignal.Ready(each.id()));
+        for (OpenWatch each : watches) {
+            each.sink().addCapacity(1_000_000);
+            machine.hub.handle(new WatchSignal.Ready(each.id()));
         }
         while (!pages.isEmpty()) takePage();
         machine.settle();
-        watching.forEach(this::compareAll);
+        watches.forEach(this::compareAll);
     }
 
     private Command[] commands() {
@@ -95,26 +95,26 @@ final class WatchHubHistory {
     private void open() {
         long from = random.nextLong(machine.state.revision() + 2);
         var sink = new RecordingSink(random.nextInt(3));
-        Interest interest = anyInterest();
+        WatchSelector filter = anyFilter();
         long first = from == 0 ? machine.state.revision() + 1 : from;
-        Optional<Long> id = machine.hub.open(interest, from, 1 + random.nextLong(100), sink);
-        id.ifPresent(each -> watching.add(new Watching(interest, first, each, sink)));
+        Optional<Long> id = machine.hub.open(filter, from, 1 + random.nextLong(100), sink);
+        id.ifPresent(each -> watches.add(new OpenWatch(filter, first, each, sink)));
     }
 
-    private Interest anyInterest() {
+    private WatchSelector anyFilter() {
         String from = "" + KEYS.charAt(random.nextInt(KEYS.length()));
-        Interest all =
+        WatchSelector all =
                 random.nextBoolean() ? key(from) : range(from, random.nextBoolean() ? "" : "e");
-        return new Interest(
+        return new WatchSelector(
                 all.span(),
-                Interest.Kinds.values()[random.nextInt(3)],
-                Interest.Previous.values()[random.nextInt(2)]);
+                WatchSelector.Kinds.values()[random.nextInt(3)],
+                WatchSelector.Previous.values()[random.nextInt(2)]);
     }
 
     private void close() {
-        if (watching.isEmpty()) return;
-        Watching gone = watching.remove(random.nextInt(watching.size()));
-        machine.hub.take(new WatchSignal.Closed(gone.id()));
+        if (watches.isEmpty()) return;
+        OpenWatch gone = watches.remove(random.nextInt(watches.size()));
+        machine.hub.handle(new WatchSignal.Closed(gone.id()));
     }
 
     private void install() {
@@ -122,14 +122,14 @@ final class WatchHubHistory {
     }
 
     private void letSomeoneRead() {
-        if (watching.isEmpty()) return;
-        Watching one = watching.get(random.nextInt(watching.size()));
-        one.sink().takes(1 + random.nextInt(4));
-        machine.hub.take(new WatchSignal.Ready(one.id()));
+        if (watches.isEmpty()) return;
+        OpenWatch one = watches.get(random.nextInt(watches.size()));
+        one.sink().addCapacity(1 + random.nextInt(4));
+        machine.hub.handle(new WatchSignal.Ready(one.id()));
     }
 
     private void takePage() {
-        if (!pages.isEmpty()) machine.hub.take(pages.remove(random.nextInt(pages.size())));
+        if (!pages.isEmpty()) machine.hub.handle(pages.remove(random.nextInt(pages.size())));
     }
 
     private void tick() {
@@ -138,21 +138,22 @@ final class WatchHubHistory {
     }
 
     /**
-     * The received events are a prefix of the stored ones, and no revision is reported as complete too early.
+     * The received events are a prefix of the stored ones, and no revision is reported as complete
+     * too early.
      */
-    private void comparePart(Watching each) {
-        var expected = machine.all(each.interest(), each.from());
-        var shown = each.sink().events();
-        assertEquals(expected.subList(0, shown.size()), shown);
+    private void comparePart(OpenWatch each) {
+        var expected = machine.all(each.filter(), each.from());
+        var received = each.sink().events();
+        assertEquals(expected.subList(0, received.size()), received);
         long through = each.sink().through();
         assertTrue(through <= machine.state.revision());
-        if (shown.size() < expected.size()) {
-            assertTrue(expected.get(shown.size()).change().revision() > through);
+        if (received.size() < expected.size()) {
+            assertTrue(expected.get(received.size()).change().revision() > through);
         }
     }
 
-    private void compareAll(Watching each) {
-        assertEquals(machine.all(each.interest(), each.from()), each.sink().events());
+    private void compareAll(OpenWatch each) {
+        assertEquals(machine.all(each.filter(), each.from()), each.sink().events());
         assertTrue(each.sink().through() >= each.from() - 1);
     }
 }

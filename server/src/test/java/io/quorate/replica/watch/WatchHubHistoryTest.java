@@ -9,7 +9,7 @@ class WatchHubHistoryTest {
     private static final int HISTORIES = 300;
 
     @Test
-    void everyWatcherIsShownWhatTheStoreSays() {
+    void everyWatcherGetsTheChangesInTheStore() {
         for (long seed = 1; seed <= HISTORIES; seed++) WatchHubHistory.play(seed);
     }
 }

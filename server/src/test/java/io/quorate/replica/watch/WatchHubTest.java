@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
-import io.quorate.core.state.Interest;
-import io.quorate.core.state.KeyEvent;
+import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.mvcc.WatchSelector;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,9 @@ class WatchHubTest {
     private static final long SELDOM = 3_600 * SECOND;
     private static final int IDLE = 10_000;
 
-    /** Capacity for four small events in the buffer, two in a batch, and three batches in a turn. */
+    /**
+     * Capacity for four small events in the buffer, two in a batch, and three batches in a turn.
+     */
     private static final WatchLimits TIGHT =
             new WatchLimits(20_000, 320, 160, 8, 3, 1_000, 1, 5 * SECOND);
 
@@ -38,11 +40,11 @@ class WatchHubTest {
     }
 
     @Test
-    void theFirstSendingSaysFromWhereOnChangesAreShown() {
+    void theFirstBatchNamesTheStartRevision() {
         machine.apply(put("a", "1"), put("a", "2"));
         RecordingSink now = watch("a", 0);
         machine.turn();
-        assertEquals(List.of(new Sending(List.of(), 2, 1, 2)), now.sendings());
+        assertEquals(List.of(new WatchBatch(List.of(), 2, 1, 2)), now.batches());
     }
 
     @Test
@@ -54,12 +56,12 @@ class WatchHubTest {
         machine.turn();
         assertEquals(machine.all(key("a"), 1), a.events());
         assertEquals(3, a.through());
-        assertEquals(1, b.sendings().size());
-        assertEquals(0, machine.steps.asked(), "nobody has to read what is recent");
+        assertEquals(1, b.batches().size());
+        assertEquals(0, machine.steps.requested(), "nobody has to read what is recent");
     }
 
     @Test
-    void whoAsksForThePastIsShownItFromTheStoreAndThenGoesOnWithTheRing() {
+    void aWatchOfOldRevisionsReadsTheStoreAndThenTheBuffer() {
         for (int i = 0; i < 20; i++) machine.apply(put("a", "" + i));
         RecordingSink a = watch("a", 5);
         machine.settle();
@@ -67,17 +69,17 @@ class WatchHubTest {
         machine.apply(put("a", "more"));
         machine.turn();
         assertEquals(machine.all(key("a"), 5), a.events());
-        assertEquals(0, machine.steps.asked());
+        assertEquals(0, machine.steps.requested());
     }
 
     @Test
-    void changesThatAreMadeWhileAPageIsReadAreShownOnceAndInOrder() {
+    void changesDuringAPageReadAreDeliveredOnceAndInOrder() {
         for (int i = 0; i < 10; i++) machine.apply(put("a", "" + i));
         RecordingSink a = watch("a", 1);
         machine.turn();
-        while (machine.steps.asked() > 0) {
+        while (machine.steps.requested() > 0) {
             machine.apply(put("a", "during"), put("b", "during"));
-            machine.steps.read().ifPresent(machine.hub::take);
+            machine.steps.read().ifPresent(machine.hub::handle);
             machine.turn();
             if (a.events().size() > 40) break;
         }
@@ -93,7 +95,7 @@ class WatchHubTest {
         machine.turn();
         WatchSignal page = machine.steps.read().orElseThrow();
         machine.install(put("a", "unseen"), put("a", "too"), delete("a"));
-        machine.hub.take(page);
+        machine.hub.handle(page);
         machine.apply(put("a", "after"));
         machine.settle();
         assertEquals(machine.all(key("a"), 1), behind.events());
@@ -106,19 +108,19 @@ class WatchHubTest {
         RecordingSink a = watch("a", 1);
         machine.turn();
         machine.steps.read();
-        machine.hub.take(new WatchSignal.PageLost(1));
+        machine.hub.handle(new WatchSignal.PageLost(1));
         machine.settle();
         assertEquals(machine.all(key("a"), 1), a.events());
     }
 
     @Test
-    void aRevisionThatDoesNotFitIsNotSaidToBeThroughBeforeItIs() {
+    void aSplitRevisionIsReportedCompleteOnlyAtItsEnd() {
         for (int i = 0; i < 8; i++) machine.apply(put("k" + i, "value"));
         var sink = RecordingSink.endless();
         machine.hub.open(range("k", "l"), 1, SELDOM, sink);
         machine.settle();
         long through = 0;
-        for (Sending sending : sink.sendings()) {
+        for (WatchBatch sending : sink.batches()) {
             assertTrue(sending.through() >= through);
             through = sending.through();
             for (KeyEvent event : sending.events()) {
@@ -140,12 +142,12 @@ class WatchHubTest {
             machine.settle();
             assertTrue(machine.hub.recentBytes() <= TIGHT.recentBytes());
         }
-        assertEquals(1, stuck.sendings().size());
+        assertEquals(1, stuck.batches().size());
         assertEquals(1_000, reader.events().size());
-        assertEquals(0, machine.steps.asked());
+        assertEquals(0, machine.steps.requested());
 
-        stuck.takes(2_000);
-        machine.hub.take(new WatchSignal.Ready(1));
+        stuck.addCapacity(2_000);
+        machine.hub.handle(new WatchSignal.Ready(1));
         machine.settle();
         assertEquals(machine.all(range("a", "z"), 1), stuck.events());
     }
@@ -156,11 +158,11 @@ class WatchHubTest {
         for (int i = 0; i < 10; i++) sinks.add(watch("a", 0));
         machine.settle();
         machine.apply(put("a", "1"));
-        for (int sent = 0; sent < 10; sent += TIGHT.sendingsPerTurn()) {
+        for (int sent = 0; sent < 10; sent += TIGHT.batchesPerTurn()) {
             long before = sinks.stream().filter(sink -> !sink.events().isEmpty()).count();
             assertEquals(sent, before);
             machine.turn();
-            assertEquals(sent + TIGHT.sendingsPerTurn() < 10, machine.steps.takeTurn());
+            assertEquals(sent + TIGHT.batchesPerTurn() < 10, machine.steps.takeTurn());
         }
         sinks.forEach(sink -> assertEquals(1, sink.events().size()));
     }
@@ -184,7 +186,7 @@ class WatchHubTest {
     }
 
     @Test
-    void aMarkComesWhenNothingElseDid() {
+    void anIdleWatchGetsAProgressNotification() {
         var sink = RecordingSink.endless();
         machine.hub.open(key("a"), 0, 10 * SECOND, sink);
         machine.hub.tick(0, true);
@@ -192,20 +194,20 @@ class WatchHubTest {
         machine.apply(put("b", "1"));
         machine.hub.tick(9 * SECOND, true);
         machine.turn();
-        assertEquals(1, sink.sendings().size());
+        assertEquals(1, sink.batches().size());
         machine.hub.tick(10 * SECOND, true);
         machine.turn();
-        assertEquals(new Sending(List.of(), 1, 1, 1), sink.sendings().getLast());
+        assertEquals(new WatchBatch(List.of(), 1, 1, 1), sink.batches().getLast());
 
         machine.hub.tick(15 * SECOND, true);
         machine.apply(put("a", "1"));
         machine.turn();
         machine.hub.tick(20 * SECOND, true);
         machine.turn();
-        assertEquals(3, sink.sendings().size(), "an event puts the mark off");
+        assertEquals(3, sink.batches().size(), "an event puts the mark off");
         machine.hub.tick(25 * SECOND, true);
         machine.turn();
-        assertEquals(4, sink.sendings().size());
+        assertEquals(4, sink.batches().size());
     }
 
     @Test
@@ -270,7 +272,7 @@ class WatchHubTest {
     }
 
     @Test
-    void oneWatchMoreThanThereMayBeIsRefused() {
+    void aWatchBeyondTheLimitIsRefused() {
         var few = new WatchedMachine(new WatchLimits(2, 320, 160, 8, 3, 1_000, 1, SECOND));
         var first = RecordingSink.endless();
         Optional<Long> id = few.hub.open(key("a"), 0, SELDOM, first);
@@ -278,7 +280,7 @@ class WatchHubTest {
         var third = RecordingSink.endless();
         few.hub.open(key("a"), 0, SELDOM, third);
         assertEquals(Optional.of(new WatchEnd.TooMany()), third.end());
-        few.hub.take(new WatchSignal.Closed(id.orElseThrow()));
+        few.hub.handle(new WatchSignal.Closed(id.orElseThrow()));
         var fourth = RecordingSink.endless();
         few.hub.open(key("a"), 0, SELDOM, fourth);
         assertEquals(Optional.empty(), fourth.end());
@@ -289,7 +291,7 @@ class WatchHubTest {
         RecordingSink a = watch("a", 0);
         machine.turn();
         machine.apply(put("a", "1"));
-        machine.hub.take(new WatchSignal.Closed(1));
+        machine.hub.handle(new WatchSignal.Closed(1));
         machine.settle();
         assertEquals(List.of(), a.events());
         assertEquals(0, machine.hub.size());
@@ -299,13 +301,16 @@ class WatchHubTest {
         assertEquals(machine.all(key("a"), 1), again.events());
     }
 
-    /** Whoever waits for a lock allows a day between two progress notifications, and may have it in a moment. */
+    /**
+     * Whoever waits for a lock allows a day between two progress notifications, and may have it in
+     * a moment.
+     */
     @Test
-    void aWatchThatIsClosedIsForgottenLongBeforeItsNextMark() {
+    void aClosedWatchIsRemovedBeforeItsNextProgressNotification() {
         for (int i = 0; i < 100; i++) {
             Optional<Long> id = machine.hub.open(key("a"), 0, 24 * SELDOM, RecordingSink.endless());
             machine.settle();
-            machine.hub.take(new WatchSignal.Closed(id.orElseThrow()));
+            machine.hub.handle(new WatchSignal.Closed(id.orElseThrow()));
         }
         assertEquals(0, machine.hub.marks());
     }
@@ -331,16 +336,16 @@ class WatchHubTest {
         machine.settle();
         machine.compact(7);
         machine.install(put("a", "10"));
-        slow.takes(1);
-        machine.hub.take(new WatchSignal.Ready(1));
+        slow.addCapacity(1);
+        machine.hub.handle(new WatchSignal.Ready(1));
         machine.settle();
         assertEquals(Optional.of(new WatchEnd.Compacted(1, 7)), slow.end());
     }
 
     @Test
-    void previousValuesAreShownToWhoAsksForThem() {
+    void previousValuesAreSentOnRequest() {
         var span = key("a").span();
-        var asks = new Interest(span, Interest.Kinds.ALL, Interest.Previous.SHOWN);
+        var asks = new WatchSelector(span, WatchSelector.Kinds.ALL, WatchSelector.Previous.SHOWN);
         var sink = RecordingSink.endless();
         machine.hub.open(asks, 0, SELDOM, sink);
         machine.turn();

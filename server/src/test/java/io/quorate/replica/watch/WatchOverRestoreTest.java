@@ -38,7 +38,7 @@ class WatchOverRestoreTest {
     }
 
     @Test
-    void whoHasSeenMoreThanWasSavedIsTurnedAway() {
+    void aWatcherAheadOfTheBackupIsRefused() {
         for (long from : new long[] {SAVED + 2, SAVED + 1_000, restored - 1}) {
             RecordingSink sink = RecordingSink.endless();
             assertEquals(Optional.empty(), machine.hub.open(key("a"), from, SELDOM, sink));
@@ -47,7 +47,7 @@ class WatchOverRestoreTest {
     }
 
     @Test
-    void whoHasSeenWhatWasSavedOrLessGoesOn() {
+    void aWatcherWithinTheBackupResumes() {
         for (long from : new long[] {1, SAVED, SAVED + 1, restored}) {
             RecordingSink sink = RecordingSink.endless();
             machine.hub.open(key("a"), from, SELDOM, sink);

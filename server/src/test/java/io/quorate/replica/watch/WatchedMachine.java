@@ -8,14 +8,14 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.state.ChangeId;
-import io.quorate.core.state.ForgottenPage;
-import io.quorate.core.state.ForgottenStretch;
-import io.quorate.core.state.Interest;
-import io.quorate.core.state.KeyEvent;
-import io.quorate.core.state.KeySpan;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.KeyValueView;
+import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.store.MemoryStore;
 
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class WatchedMachine {
     private static final int CACHE_BYTES = 1 << 12;
 
     final KeyValueMachine state = new KeyValueMachine(new MemoryStore(), CACHE_BYTES);
-    final WatchSteps steps = new WatchSteps();
+    final ManualWatchPorts steps = new ManualWatchPorts();
     final WatchHub hub;
 
     /** Another machine that is ahead, or not: what a snapshot may be taken of. */
@@ -53,17 +53,17 @@ final class WatchedMachine {
         return new Command.Delete(KEYSPACE, Bytes.utf8(key));
     }
 
-    static Interest key(String key) {
-        return Interest.inAll(KeySpan.ofKey(KEYSPACE, Bytes.utf8(key)));
+    static WatchSelector key(String key) {
+        return WatchSelector.allOf(KeySpan.ofKey(KEYSPACE, Bytes.utf8(key)));
     }
 
-    static Interest range(String from, String to) {
-        return Interest.inAll(KeySpan.ofRange(KEYSPACE, Bytes.utf8(from), Bytes.utf8(to)));
+    static WatchSelector range(String from, String to) {
+        return WatchSelector.allOf(KeySpan.ofRange(KEYSPACE, Bytes.utf8(from), Bytes.utf8(to)));
     }
 
     /** Every change of a keyspace. */
-    static Interest all(int keyspace) {
-        return Interest.inAll(KeySpan.ofRange(keyspace, Bytes.EMPTY, Bytes.EMPTY));
+    static WatchSelector all(int keyspace) {
+        return WatchSelector.allOf(KeySpan.ofRange(keyspace, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     static Command makeKeyspace(String name) {
@@ -90,7 +90,7 @@ final class WatchedMachine {
         var ahead = new KeyValueMachine(elsewhere, CACHE_BYTES);
         assertTrue(ahead.apply(log.subList((int) ahead.applied().index(), log.size())).isPresent());
         assertTrue(elsewhere.flush());
-        state.moveTo(elsewhere.reopened());
+        state.switchStore(elsewhere.reopened());
         elsewhere = elsewhere.reopened();
         hub.installed();
     }
@@ -99,9 +99,9 @@ final class WatchedMachine {
     void compact(long revision) {
         apply(new Command.Compact(revision));
         try (KeyValueView view = state.view()) {
-            ForgottenPage all = view.forgotten(ChangeId.first(0), Integer.MAX_VALUE);
-            assertTrue(state.forget(all));
-            assertTrue(state.forget(new ForgottenStretch(ChangeId.first(0), all.next())));
+            PurgePage all = view.purgePage(ChangeId.first(0), Integer.MAX_VALUE);
+            assertTrue(state.purge(all));
+            assertTrue(state.purge(new PurgeRange(ChangeId.first(0), all.next())));
         }
     }
 
@@ -115,12 +115,12 @@ final class WatchedMachine {
         do {
             turn();
             page = steps.read();
-            page.ifPresent(hub::take);
+            page.ifPresent(hub::handle);
         } while (page.isPresent() || steps.takeTurn());
     }
 
     /** What a store that has everything shows. */
-    List<KeyEvent> all(Interest interest, long from) {
+    List<KeyEvent> all(WatchSelector interest, long from) {
         int all = Integer.MAX_VALUE;
         try (KeyValueView view = state.view()) {
             return view.changes(interest, ChangeId.first(from), all, all).events();

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The endpoints of a client, and what it knows about each. The configured ones stay. If the table is full, a new address takes the index of the one that the client has not heard of for the
+ * The endpoints of a client, and what it knows about each. The configured ones stay. If the table
+ * is full, a new address takes the index of the one that the client has not heard of for the
  * longest time. A call may still hold that endpoint; what it reports about it is ignored. Owned by
  * one thread.
  */
@@ -37,7 +38,7 @@ final class AddressBook {
     private long alsoGiven;
 
     /** A bit for each endpoint that belongs to another cluster. */
-    private long strangers;
+    private long foreign;
 
     private long clusterId;
 
@@ -53,9 +54,7 @@ final class AddressBook {
         configured = endpoints.size();
     }
 
-    /**
-     * The endpoint of an address. Empty if it is empty, or if configured ones fill the table.
-     */
+    /** The endpoint of an address. Empty if it is empty, or if configured ones fill the table. */
     Optional<Endpoint> endpointOf(String address) {
         Optional<Endpoint> known = mention(address);
         if (known.isPresent() || address.isEmpty()) return known;
@@ -150,19 +149,19 @@ final class AddressBook {
         if (!has(endpoint)) return;
         long others = ~(1L << endpoint.index());
         silent &= others;
-        strangers &= others;
+        foreign &= others;
         lastMention[endpoint.index()] = ++mentions;
     }
 
     boolean isTrusted(Endpoint endpoint) {
-        return ((silent | strangers) & bit(endpoint)) == 0;
+        return ((silent | foreign) & bit(endpoint)) == 0;
     }
 
     boolean trustsAny() {
         return endpoints.stream().anyMatch(this::isTrusted);
     }
 
-    void noteSilent(Endpoint endpoint) {
+    void markSilent(Endpoint endpoint) {
         silent |= bit(endpoint);
     }
 
@@ -179,18 +178,18 @@ final class AddressBook {
                 .anyMatch(its -> isSilent(its) && addresses.contains(its.address()));
     }
 
-    void noteStranger(Endpoint endpoint) {
-        strangers |= bit(endpoint);
+    void markForeign(Endpoint endpoint) {
+        foreign |= bit(endpoint);
     }
 
-    boolean hasStrangers() {
-        return strangers != 0;
+    boolean hasForeign() {
+        return foreign != 0;
     }
 
     /** The client adopts the cluster of the foreign endpoints. */
-    void adoptStrangers(long theirCluster) {
+    void adoptForeignCluster(long theirCluster) {
         clusterId = theirCluster;
-        strangers = 0;
+        foreign = 0;
     }
 
     long clusterId() {

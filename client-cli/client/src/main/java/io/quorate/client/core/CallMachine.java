@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The retry and failover rules of one call. In a round it asks each endpoint at most once, the likeliest leader first,
- * and follows hints. If no endpoint of a round has served it, it pauses and begins the next round,
- * until it is answered or its deadline passes. It may repeat a read at any time, and a write only
- * if that surely did not take effect. If a write may have reached a server that did not answer, the
- * call ends at once, and its outcome is unknown.
+ * The retry and failover rules of one call. In a round it asks each endpoint at most once, the
+ * likeliest leader first, and follows hints. If no endpoint of a round has served it, it pauses and
+ * begins the next round, until it is answered or its deadline passes. It may repeat a read at any
+ * time, and a write only if that surely did not take effect. If a write may have reached a server
+ * that did not answer, the call ends at once, and its outcome is unknown.
  *
  * <p>The driver reports {@link Input.Elapsed} at {@link #dueNanos()}, which changes with every
  * step.
@@ -22,7 +22,7 @@ public final class CallMachine {
     public static final long READ_PATIENCE_NANOS = 1_000_000_000L;
 
     /** The same for a slow read: a comparison of digests takes a member up to four seconds. */
-    static final long SLOW_READ_PATIENCE_NANOS = 5_000_000_000L;
+    static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
      * The client does not repeat a refused write in the last tenth of its time, and at most this
@@ -31,7 +31,7 @@ public final class CallMachine {
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
-    private static final int LAST_WORDS_PART = 10;
+    private static final int NO_RETRY_FRACTION = 10;
 
     /** A year, as no deadline: the call has none while the caller works on a page. */
     private static final long NO_DEADLINE_NANOS = 365L * 24 * 3600 * 1_000_000_000L;
@@ -55,20 +55,20 @@ public final class CallMachine {
     private long deadlineNanos;
     private long lastSendNanos;
     private State state = State.NEW;
-    private Endpoint asked;
-    private long heardAtNanos;
+    private Endpoint target;
+    private long lastActivityNanos;
     private long dueNanos;
     private long tried;
     private int rounds;
     private int silences;
-    private boolean isHandedOn;
+    private boolean isForwarded;
     private boolean roundGoesOn;
     private boolean pagesArrived;
     private boolean cancelled;
-    private boolean serverSpoke;
+    private boolean serverResponded;
     private boolean mayBeDone;
     private Reason lastReason = Reason.DEADLINE_PASSED;
-    private final Problems problems = new Problems();
+    private final EndpointErrors errors = new EndpointErrors();
 
     /**
      * A call to the endpoints that the routing chooses.
@@ -85,7 +85,7 @@ public final class CallMachine {
     /** A call to one given endpoint. */
     public static CallMachine askOne(Routing routing, Endpoint endpoint, long deadlineNanos) {
         var call = new CallMachine(routing, CallKind.ASK_ONE, deadlineNanos);
-        call.asked = endpoint;
+        call.target = endpoint;
         return call;
     }
 
@@ -107,7 +107,7 @@ public final class CallMachine {
      */
     public List<Effect> step(long nowNanos, Input input) {
         if (input instanceof Input.Started) return started(nowNanos);
-        if (input instanceof Input.Answered answer) return answered(answer.node());
+        if (input instanceof Input.Answered response) return answered(response.node());
         if (input instanceof Input.PartArrived) return partArrived(nowNanos);
         if (input instanceof Input.PageArrived) return pageArrived(nowNanos);
         if (input instanceof Input.PageWanted wanted) return pageWanted(wanted.deadlineNanos());
@@ -121,33 +121,33 @@ public final class CallMachine {
 
     private List<Effect> started(long now) {
         if (now >= deadlineNanos) return failUndone();
-        lastSendNanos = deadlineNanos - lastWordsNanos(deadlineNanos - now);
-        if (kind == CallKind.ASK_ONE) return ask(now, asked);
+        lastSendNanos = deadlineNanos - noRetryNanos(deadlineNanos - now);
+        if (kind == CallKind.ASK_ONE) return send(now, target);
         routing.returnIfDue(now);
-        return askNext(now);
+        return sendToNext(now);
     }
 
     /** How long before its end the client stops repeating a write with this timeout. */
-    static long lastWordsNanos(long timeNanos) {
-        return Math.min(LAST_WORDS_NANOS_MAX, Math.max(0, timeNanos) / LAST_WORDS_PART);
+    static long noRetryNanos(long timeNanos) {
+        return Math.min(LAST_WORDS_NANOS_MAX, Math.max(0, timeNanos) / NO_RETRY_FRACTION);
     }
 
-    private List<Effect> ask(long now, Endpoint endpoint) {
+    private List<Effect> send(long now, Endpoint endpoint) {
         state = State.ASKING;
-        asked = endpoint;
-        isHandedOn = routing.isHandedOn(now);
-        heardAtNanos = now;
+        target = endpoint;
+        isForwarded = routing.isHandedOn(now);
+        lastActivityNanos = now;
         tried |= 1L << endpoint.index();
         dueNanos =
                 kind == CallKind.ASK_ONE
                         ? deadlineNanos
-                        : Math.min(deadlineNanos, now + routing.connectPatienceNanos(endpoint));
+                        : Math.min(deadlineNanos, now + routing.connectTimeoutNanos(endpoint));
         return List.of(new Effect.Send(endpoint));
     }
 
-    private List<Effect> askNext(long now) {
+    private List<Effect> sendToNext(long now) {
         Optional<Endpoint> next = routing.next(kind, tried);
-        return next.isPresent() ? ask(now, next.get()) : pause(now, 0);
+        return next.isPresent() ? send(now, next.get()) : pause(now, 0);
     }
 
     private List<Effect> pause(long now, long atLeastNanos) {
@@ -171,19 +171,19 @@ public final class CallMachine {
         routing.pauseEnded();
         if (!roundGoesOn) tried = 0;
         roundGoesOn = false;
-        return askNext(now);
+        return sendToNext(now);
     }
 
     private List<Effect> answered(String node) {
         state = State.ENDED;
-        routing.spoke(asked);
+        routing.responded(target);
         return switch (kind) {
             case WRITE, WRITE_ONCE, WAIT -> {
-                routing.writeAnswered(asked, node);
+                routing.writeAnswered(target, node);
                 yield routing.anyoneWaits() ? FOUND : DONE;
             }
             case LINEARIZABLE_READ, LOCAL_READ, SLOW_LOCAL_READ -> {
-                routing.readAnswered(kind, asked, node);
+                routing.readAnswered(kind, target, node);
                 yield DONE;
             }
             case ASK_ONE -> DONE;
@@ -192,7 +192,7 @@ public final class CallMachine {
 
     /** An endpoint that sends parts of a response is not silent. */
     private List<Effect> partArrived(long now) {
-        heardAtNanos = now;
+        lastActivityNanos = now;
         return NOTHING;
     }
 
@@ -210,38 +210,38 @@ public final class CallMachine {
 
     private List<Effect> refused(long now, Input.Refused refused) {
         lastReason = refused.reason();
-        serverSpoke = true;
-        if (kind == CallKind.ASK_ONE) routing.spoke(asked);
-        else routing.refused(now, asked, refused.outcome(), refused.reason());
+        serverResponded = true;
+        if (kind == CallKind.ASK_ONE) routing.responded(target);
+        else routing.refused(now, target, refused.outcome(), refused.reason());
         routing.met(refused.clusterId());
         if (refused.reason() == Reason.WRONG_CLUSTER) {
-            routing.noteOtherCluster(asked, refused.clusterId());
+            routing.noteOtherCluster(target, refused.clusterId());
         }
-        problems.refused(asked, refused.message());
+        errors.refused(target, refused.message());
         return switch (refused.outcome()) {
             case DONE -> fail(Failure.ofDone(refused, routing.leader()));
             case UNKNOWN -> {
-                mayBeDone = mayComeTwice();
+                mayBeDone = isIdempotent();
                 boolean isLost = mayBeDone && refused.reason() == Reason.ANSWER_NOT_KEPT;
                 if (kind == CallKind.WRITE || isLost) {
                     yield fail(Outcome.UNKNOWN, refused.reason(), refused.message());
                 }
-                yield elsewhere(now);
+                yield tryAnother(now);
             }
             case NOT_DONE ->
                     switch (refused.reason().remedy()) {
                         case NONE -> fail(undone(), refused.reason(), refused.message());
                         case TIME -> overloaded(now, refused.retryAfterNanos());
                         case NAMED_MEMBER -> follow(now, refused);
-                        case ANOTHER_MEMBER -> elsewhere(now);
+                        case ANOTHER_MEMBER -> tryAnother(now);
                     };
         };
     }
 
     private List<Effect> follow(long now, Input.Refused refused) {
-        Optional<Endpoint> next = routing.follow(now, asked, refused, isHandedOn, tried);
-        if (mayNotAskAgain(now)) return failUndone();
-        return next.isPresent() ? ask(now, next.get()) : askNext(now);
+        Optional<Endpoint> next = routing.follow(now, target, refused, isForwarded, tried);
+        if (mayNotRetry(now)) return failUndone();
+        return next.isPresent() ? send(now, next.get()) : sendToNext(now);
     }
 
     /**
@@ -249,22 +249,22 @@ public final class CallMachine {
      * others, because this one may stay overloaded.
      */
     private List<Effect> overloaded(long now, long retryAfterNanos) {
-        if (mayNotAskAgain(now)) return failUndone();
-        roundGoesOn = !routing.isLeader(asked);
+        if (mayNotRetry(now)) return failUndone();
+        roundGoesOn = !routing.isLeader(target);
         return pause(now, retryAfterNanos);
     }
 
-    private List<Effect> elsewhere(long now) {
-        routing.notLeading(asked);
-        return mayNotAskAgain(now) ? failUndone() : askNext(now);
+    private List<Effect> tryAnother(long now) {
+        routing.notLeading(target);
+        return mayNotRetry(now) ? failUndone() : sendToNext(now);
     }
 
     /** Whether the client may repeat it although an attempt may have taken effect. */
-    private boolean mayComeTwice() {
+    private boolean isIdempotent() {
         return kind == CallKind.WRITE_ONCE || kind == CallKind.WAIT;
     }
 
-    private boolean mayNotAskAgain(long now) {
+    private boolean mayNotRetry(long now) {
         return cancelled || pagesArrived || kind == CallKind.ASK_ONE || now >= waitsUntil();
     }
 
@@ -272,28 +272,28 @@ public final class CallMachine {
         Reason silence = now >= deadlineNanos ? Reason.DEADLINE_PASSED : Reason.CONNECTION_LOST;
         String overdue = sent == Sent.MAYBE ? "no answer in time" : "no connection in time";
         String what = state == State.ABANDONING && !cancelled ? overdue : message;
-        problems.silent(asked, what);
-        if (!cancelled) routing.failed(asked);
-        if (mayComeTwice() && sent == Sent.MAYBE) mayBeDone = true;
+        errors.silent(target, what);
+        if (!cancelled) routing.failed(target);
+        if (isIdempotent() && sent == Sent.MAYBE) mayBeDone = true;
         if (kind == CallKind.WRITE && sent == Sent.MAYBE) {
-            if (!cancelled) routing.avoid(now, asked);
+            if (!cancelled) routing.avoid(now, target);
             Reason reason = cancelled ? Reason.CANCELLED : silence;
-            return fail(Outcome.UNKNOWN, reason, asked.address() + ": " + what);
+            return fail(Outcome.UNKNOWN, reason, target.address() + ": " + what);
         }
-        if (!serverSpoke) lastReason = sent == Sent.NEVER ? Reason.UNREACHABLE : silence;
-        return mayNotAskAgain(now) ? failUndone() : askNext(now);
+        if (!serverResponded) lastReason = sent == Sent.NEVER ? Reason.UNREACHABLE : silence;
+        return mayNotRetry(now) ? failUndone() : sendToNext(now);
     }
 
     private List<Effect> elapsed(long now, Sent sent) {
         if (now < dueNanos) return NOTHING;
         return switch (state) {
             case NEW, ABANDONING, ENDED -> NOTHING;
-            case WAITING -> now >= waitsUntil() ? waitedInVain() : nextRound(now);
+            case WAITING -> now >= waitsUntil() ? waitExpired() : nextRound(now);
             case ASKING -> now >= deadlineNanos ? abandon() : stillSilent(now, sent);
         };
     }
 
-    private List<Effect> waitedInVain() {
+    private List<Effect> waitExpired() {
         routing.pauseEnded();
         return failUndone();
     }
@@ -309,10 +309,10 @@ public final class CallMachine {
      * were silent, the last one has the rest of the time. But it goes on connecting without a call.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
-        boolean mayComeBack = sent == Sent.NEVER || serverSpoke;
-        long excluded = mayComeBack ? 1L << asked.index() : tried;
+        boolean mayComeBack = sent == Sent.NEVER || serverResponded;
+        long excluded = mayComeBack ? 1L << target.index() : tried;
         boolean mayReconnect =
-                sent == Sent.MAYBE && kind != CallKind.ASK_ONE && routing.seemsBalanced(asked);
+                sent == Sent.MAYBE && kind != CallKind.ASK_ONE && routing.seemsBalanced(target);
         boolean othersMayHelp = mayReconnect || routing.next(kind, excluded).isPresent();
         if (sent == Sent.NEVER && othersMayHelp) return abandon();
         boolean isPatient = kind == CallKind.WRITE || kind == CallKind.WAIT;
@@ -320,11 +320,11 @@ public final class CallMachine {
             dueNanos = deadlineNanos;
             return NOTHING;
         }
-        long patience =
-                kind == CallKind.SLOW_LOCAL_READ ? SLOW_READ_PATIENCE_NANOS : READ_PATIENCE_NANOS;
-        long patienceEnds = heardAtNanos + (patience << Math.min(silences, 8));
-        if (now < patienceEnds) {
-            dueNanos = Math.min(deadlineNanos, patienceEnds);
+        long timeout =
+                kind == CallKind.SLOW_LOCAL_READ ? SLOW_READ_TIMEOUT_NANOS : READ_PATIENCE_NANOS;
+        long timeoutEnds = lastActivityNanos + (timeout << Math.min(silences, 8));
+        if (now < timeoutEnds) {
+            dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
         silences++;
@@ -336,14 +336,14 @@ public final class CallMachine {
         return switch (state) {
             case ABANDONING, ENDED -> NOTHING;
             case NEW -> failUndone();
-            case WAITING -> waitedInVain();
+            case WAITING -> waitExpired();
             case ASKING -> abandon();
         };
     }
 
     private List<Effect> failUndone() {
         Reason reason = cancelled ? Reason.CANCELLED : lastReason;
-        return fail(undone(), reason, problems.toString());
+        return fail(undone(), reason, errors.toString());
     }
 
     /** The call's outcome if the last attempt was refused: an earlier one may have taken effect. */

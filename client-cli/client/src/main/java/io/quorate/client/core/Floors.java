@@ -131,9 +131,9 @@ public record Floors(
     }
 
     /**
-     * A member refuses a session of another cluster or epoch. So if the origin of a response differs
-     * from the floors, a new session begins. A response of an earlier epoch is late and changes
-     * nothing.
+     * A member refuses a session of another cluster or epoch. So if the origin of a response
+     * differs from the floors, a new session begins. A response of an earlier epoch is late and
+     * changes nothing.
      */
     private Floors after(Place place, Floor floor) {
         if (place.epoch() < epoch) return this;

@@ -13,9 +13,9 @@ public final class Piped<O> {
     private final long deadlineNanos;
     private final long lastSendNanos;
     private boolean isSent;
-    private boolean isTold;
+    private boolean isCompleted;
     private boolean mayBeDone;
-    private boolean wasTurnedAway;
+    private boolean wasRejected;
     private long batch;
 
     /**
@@ -31,7 +31,7 @@ public final class Piped<O> {
         this.kind = kind;
         this.bytes = bytes;
         this.deadlineNanos = deadlineNanos;
-        this.lastSendNanos = deadlineNanos - CallMachine.lastWordsNanos(deadlineNanos - nowNanos);
+        this.lastSendNanos = deadlineNanos - CallMachine.noRetryNanos(deadlineNanos - nowNanos);
     }
 
     /** What the driver knows it by. */
@@ -72,22 +72,24 @@ public final class Piped<O> {
     }
 
     /** Whether the caller has its outcome. */
-    boolean isTold() {
-        return isTold;
+    boolean isCompleted() {
+        return isCompleted;
     }
 
-    void told() {
-        isTold = true;
+    void markCompleted() {
+        isCompleted = true;
     }
 
     /** A member refused it as not done. */
-    void turnedAway() {
-        wasTurnedAway = true;
+    void markRejected() {
+        wasRejected = true;
     }
 
-    /** Whether it is too late to repeat this write, because a response could hardly come in time. */
+    /**
+     * Whether it is too late to repeat this write, because a response could hardly come in time.
+     */
     boolean isTooLate(long nowNanos) {
-        boolean isLastMoment = wasTurnedAway && kind == CallKind.WRITE && nowNanos >= lastSendNanos;
+        boolean isLastMoment = wasRejected && kind == CallKind.WRITE && nowNanos >= lastSendNanos;
         return isLastMoment || nowNanos >= deadlineNanos;
     }
 

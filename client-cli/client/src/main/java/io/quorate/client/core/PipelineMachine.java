@@ -43,16 +43,16 @@ public final class PipelineMachine<O> {
 
     private final Routing routing;
     private final CallKind kind;
-    private final Unanswered<O> unanswered = new Unanswered<>();
-    private final Problems problems = new Problems();
+    private final PendingOperations<O> pending = new PendingOperations<>();
+    private final EndpointErrors errors = new EndpointErrors();
     private State state = State.IDLE;
-    private Endpoint asked;
+    private Endpoint target;
     private long tried;
     private int rounds;
     private int silences;
     private long dueNanos = Long.MAX_VALUE;
     private long progressNanos;
-    private boolean isHandedOn;
+    private boolean isForwarded;
     private boolean isStuck;
     private boolean isClosed;
     private Reason lastReason = Reason.DEADLINE_PASSED;
@@ -81,15 +81,15 @@ public final class PipelineMachine<O> {
      * waits for a plain write on it, because the outcome would be unknown.
      */
     private long silenceEndsNanos() {
-        boolean isIdle = state == State.OPEN && !unanswered.anyIsSent();
+        boolean isIdle = state == State.OPEN && !pending.anyIsSent();
         if (isIdle) return progressNanos + Routing.UNUSED_NANOS_MAX;
-        if (unanswered.isPlainWriteAwaited()) return Long.MAX_VALUE;
+        if (pending.isPlainWriteAwaited()) return Long.MAX_VALUE;
         return progressNanos + (CallMachine.READ_PATIENCE_NANOS << Math.min(silences, 8));
     }
 
     /** Whether the stream was silent when a caller's timeout ended, and still is. */
     public boolean isStuck() {
-        return isStuck && unanswered.anyIsSent();
+        return isStuck && pending.anyIsSent();
     }
 
     /**
@@ -128,7 +128,7 @@ public final class PipelineMachine<O> {
 
     private List<PipelineEffect<O>> submitted(long now, Piped<O> operation) {
         if (isClosed) return drop(operation, Reason.CANCELLED, "the pipeline is closed");
-        unanswered.add(operation);
+        pending.add(operation);
         return state == State.IDLE ? openNext(now) : List.of();
     }
 
@@ -141,10 +141,10 @@ public final class PipelineMachine<O> {
     private List<PipelineEffect<O>> open(long now, Endpoint endpoint) {
         state = State.OPENING;
         isStuck = false;
-        asked = endpoint;
-        isHandedOn = kind != CallKind.LOCAL_READ && routing.isHandedOn(now);
+        target = endpoint;
+        isForwarded = kind != CallKind.LOCAL_READ && routing.isHandedOn(now);
         tried |= 1L << endpoint.index();
-        dueNanos = now + routing.connectPatienceNanos(endpoint);
+        dueNanos = now + routing.connectTimeoutNanos(endpoint);
         return List.of(new PipelineEffect.Open<>(endpoint));
     }
 
@@ -164,15 +164,15 @@ public final class PipelineMachine<O> {
     /** Opens the next stream if operations wait. */
     private List<PipelineEffect<O>> goOn(long now) {
         state = State.IDLE;
-        return unanswered.anyWaits() ? openNext(now) : List.of();
+        return pending.anyWaits() ? openNext(now) : List.of();
     }
 
     private List<PipelineEffect<O>> writable(long now) {
         if (state == State.OPENING) state = State.OPEN;
-        if (state != State.OPEN || isStuck() || unanswered.isFull()) return List.of();
-        if (!unanswered.anyIsSent()) progressNanos = now;
+        if (state != State.OPEN || isStuck() || pending.isFull()) return List.of();
+        if (!pending.anyIsSent()) progressNanos = now;
         List<PipelineEffect<O>> effects = new ArrayList<>(1);
-        List<O> batch = unanswered.nextBatch(now, late -> effects.add(tellUndone(late)));
+        List<O> batch = pending.nextBatch(now, late -> effects.add(failUndone(late)));
         if (!batch.isEmpty()) effects.add(new PipelineEffect.Send<>(batch));
         return effects;
     }
@@ -181,24 +181,24 @@ public final class PipelineMachine<O> {
         progressNanos = now;
         isStuck = false;
         silences = 0;
-        routing.spoke(asked);
-        return unanswered.answered();
+        routing.responded(target);
+        return pending.answered();
     }
 
     private List<PipelineEffect<O>> answered(long now, String node) {
-        if (!unanswered.anyIsSent()) return nonsense();
+        if (!pending.anyIsSent()) return protocolError();
         Piped<O> done = nextAnswered(now);
         boolean isWrite = done.kind() == CallKind.WRITE || done.kind() == CallKind.WRITE_ONCE;
         List<PipelineEffect<O>> effects = new ArrayList<>(1);
-        if (isWrite) tellOvertaken(effects);
+        if (isWrite) failOvertaken(effects);
         rounds = 0;
-        tried = 1L << asked.index();
-        problems.clear();
+        tried = 1L << target.index();
+        errors.clear();
         lastReason = Reason.DEADLINE_PASSED;
-        if (isWrite) routing.writeAnswered(asked, node);
-        else routing.readAnswered(kind, asked, node);
-        if (done.isTold()) return effects;
-        done.told();
+        if (isWrite) routing.writeAnswered(target, node);
+        else routing.readAnswered(kind, target, node);
+        if (done.isCompleted()) return effects;
+        done.markCompleted();
         effects.add(new PipelineEffect.Succeed<>(done.operation()));
         if (isWrite && routing.anyoneWaits()) effects.add(new PipelineEffect.WakeWaiting<>());
         return effects;
@@ -208,32 +208,32 @@ public final class PipelineMachine<O> {
      * A server of release 0.1.0 may do later operations after it has refused a write. The client
      * does not repeat that write, because it would take effect after the later ones.
      */
-    private void tellOvertaken(List<PipelineEffect<O>> effects) {
-        for (Piped<O> each : unanswered.overtaken()) {
-            effects.add(tellUndone(each));
+    private void failOvertaken(List<PipelineEffect<O>> effects) {
+        for (Piped<O> each : pending.overtaken()) {
+            effects.add(failUndone(each));
         }
     }
 
     private List<PipelineEffect<O>> refused(long now, Input.Refused refusal) {
-        if (!unanswered.anyIsSent()) return nonsense();
+        if (!pending.anyIsSent()) return protocolError();
         Piped<O> failed = nextAnswered(now);
         Reason why = refusal.reason();
-        routing.refused(now, asked, refusal.outcome(), why);
+        routing.refused(now, target, refusal.outcome(), why);
         note(why, refusal.message());
-        if (failed.isTold()) return List.of();
+        if (failed.isCompleted()) return List.of();
         return switch (refusal.outcome()) {
-            case DONE -> List.of(tell(failed, Failure.ofDone(refusal, routing.leader())));
+            case DONE -> List.of(fail(failed, Failure.ofDone(refusal, routing.leader())));
             case UNKNOWN -> {
                 boolean isWrite = failed.kind() == CallKind.WRITE;
                 if (isWrite || why == Reason.ANSWER_NOT_KEPT) {
-                    yield List.of(tell(failed, Outcome.UNKNOWN, why, refusal.message()));
+                    yield List.of(fail(failed, Outcome.UNKNOWN, why, refusal.message()));
                 }
                 failed.lost();
-                yield again(failed);
+                yield retry(failed);
             }
             case NOT_DONE -> {
-                if (why.remedy() != Remedy.NONE) yield again(failed);
-                yield List.of(tell(failed, failed.undone(), why, refusal.message()));
+                if (why.remedy() != RetryAction.NONE) yield retry(failed);
+                yield List.of(fail(failed, failed.undone(), why, refusal.message()));
             }
         };
     }
@@ -242,71 +242,71 @@ public final class PipelineMachine<O> {
      * Repeats an operation on the next stream. No later operation may take effect before it, so the
      * machine sends nothing more on this stream.
      */
-    private List<PipelineEffect<O>> again(Piped<O> operation) {
-        unanswered.turnedAway(operation);
+    private List<PipelineEffect<O>> retry(Piped<O> operation) {
+        pending.rejected(operation);
         if (state != State.OPEN) return List.of();
         state = State.ENDING;
         return List.of(new PipelineEffect.Finish<>());
     }
 
-    private List<PipelineEffect<O>> nonsense() {
+    private List<PipelineEffect<O>> protocolError() {
         note(Reason.PROTOCOL_BROKEN, "a result of nothing that was sent");
         return close(State.ABANDONING);
     }
 
     private List<PipelineEffect<O>> ended(long now, Input.Refused why) {
-        routing.refused(now, asked, why.outcome(), why.reason());
+        routing.refused(now, target, why.outcome(), why.reason());
         routing.met(why.clusterId());
-        if (why.reason() == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, why.clusterId());
+        if (why.reason() == Reason.WRONG_CLUSTER) routing.noteOtherCluster(target, why.clusterId());
         note(why.reason(), why.message());
-        unanswered.streamEnded(Piped::turnedAway);
-        Remedy remedy = why.reason().remedy();
-        if (isClosed || remedy == Remedy.NONE) {
+        pending.streamEnded(Piped::markRejected);
+        RetryAction remedy = why.reason().remedy();
+        if (isClosed || remedy == RetryAction.NONE) {
             state = State.IDLE;
             Reason reason = isClosed ? Reason.CANCELLED : why.reason();
-            return tellAll(each -> tell(each, each.undone(), reason, why.message()));
+            return failAll(each -> fail(each, each.undone(), reason, why.message()));
         }
-        if (!unanswered.anyWaits()) return goOn(now);
+        if (!pending.anyWaits()) return goOn(now);
         return switch (remedy) {
-            case NONE, ANOTHER_MEMBER -> elsewhere(now);
+            case NONE, ANOTHER_MEMBER -> tryAnother(now);
             case TIME -> pause(now, why.retryAfterNanos());
             case NAMED_MEMBER -> follow(now, why);
         };
     }
 
-    private List<PipelineEffect<O>> tellAll(Function<Piped<O>, PipelineEffect<O>> how) {
+    private List<PipelineEffect<O>> failAll(Function<Piped<O>, PipelineEffect<O>> how) {
         List<PipelineEffect<O>> effects = new ArrayList<>();
-        for (Piped<O> each : unanswered.giveUp()) {
-            if (!each.isTold()) effects.add(how.apply(each));
+        for (Piped<O> each : pending.giveUp()) {
+            if (!each.isCompleted()) effects.add(how.apply(each));
         }
         return effects;
     }
 
-    private List<PipelineEffect<O>> elsewhere(long now) {
-        routing.notLeading(asked);
+    private List<PipelineEffect<O>> tryAnother(long now) {
+        routing.notLeading(target);
         return goOn(now);
     }
 
     private List<PipelineEffect<O>> follow(long now, Input.Refused refused) {
-        Optional<Endpoint> next = routing.follow(now, asked, refused, isHandedOn, tried);
+        Optional<Endpoint> next = routing.follow(now, target, refused, isForwarded, tried);
         return next.isPresent() ? open(now, next.get()) : goOn(now);
     }
 
     private List<PipelineEffect<O>> broken(long now, String message) {
         if (state == State.CLOSING_UNUSED) return goOn(now);
-        if (state == State.ENDING && !unanswered.anyIsSent()) return endedAsAsked(now);
-        if (!isClosed) routing.failed(asked);
-        boolean isUnsent = !unanswered.anyIsSent();
+        if (state == State.ENDING && !pending.anyIsSent()) return endedAsAsked(now);
+        if (!isClosed) routing.failed(target);
+        boolean isUnsent = !pending.anyIsSent();
         String overdue = isUnsent ? "no connection in time" : "no answer in time";
         String what = state == State.ABANDONING && !isClosed ? overdue : message;
         note(isUnsent ? Reason.UNREACHABLE : Reason.CONNECTION_LOST, what);
         List<PipelineEffect<O>> effects = new ArrayList<>();
-        String where = asked.address() + ": " + what;
-        unanswered.streamEnded(
+        String where = target.address() + ": " + what;
+        pending.streamEnded(
                 lost -> {
                     lost.lost();
-                    if (lost.kind() != CallKind.WRITE || lost.isTold()) return;
-                    effects.add(tell(lost, Outcome.UNKNOWN, Reason.CONNECTION_LOST, where));
+                    if (lost.kind() != CallKind.WRITE || lost.isCompleted()) return;
+                    effects.add(fail(lost, Outcome.UNKNOWN, Reason.CONNECTION_LOST, where));
                 });
         effects.addAll(goOn(now));
         return effects;
@@ -314,7 +314,7 @@ public final class PipelineMachine<O> {
 
     /** The stream has ended as the client wanted, and all its results have come. */
     private List<PipelineEffect<O>> endedAsAsked(long now) {
-        unanswered.streamEnded(Piped::turnedAway);
+        pending.streamEnded(Piped::markRejected);
         return pause(now, 0);
     }
 
@@ -325,7 +325,7 @@ public final class PipelineMachine<O> {
             case PAUSING -> nextRound(now);
             case OPENING -> stillUnopened(now);
             case OPEN, ENDING -> {
-                boolean isUnused = state == State.OPEN && !unanswered.anyIsSent();
+                boolean isUnused = state == State.OPEN && !pending.anyIsSent();
                 if (isUnused) tried = 0;
                 else silences++;
                 yield close(isUnused ? State.CLOSING_UNUSED : State.ABANDONING);
@@ -335,7 +335,7 @@ public final class PipelineMachine<O> {
 
     /** If there is nobody else to ask, now or in the next round, this one may take its time. */
     private List<PipelineEffect<O>> stillUnopened(long now) {
-        if (routing.next(kind, 1L << asked.index()).isPresent()) return close(State.ABANDONING);
+        if (routing.next(kind, 1L << target.index()).isPresent()) return close(State.ABANDONING);
         dueNanos = now + CallMachine.READ_PATIENCE_NANOS;
         return List.of();
     }
@@ -347,13 +347,13 @@ public final class PipelineMachine<O> {
 
     /** If the stream is silent too, later calls take another one. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
-        if (operation.isTold()) return List.of();
-        if (!operation.isSent()) return drop(operation, lastReason, problems.toString());
+        if (operation.isCompleted()) return List.of();
+        if (!operation.isSent()) return drop(operation, lastReason, errors.toString());
         if (now - progressNanos >= CallMachine.READ_PATIENCE_NANOS) {
             isStuck = true;
-            routing.failed(asked);
+            routing.failed(target);
         }
-        return drop(operation, Reason.DEADLINE_PASSED, asked.address() + ": no answer in time");
+        return drop(operation, Reason.DEADLINE_PASSED, target.address() + ": no answer in time");
     }
 
     /**
@@ -361,16 +361,16 @@ public final class PipelineMachine<O> {
      * comes.
      */
     private List<PipelineEffect<O>> drop(Piped<O> operation, Reason reason, String message) {
-        if (operation.isTold()) return List.of();
-        unanswered.dropped(operation);
-        return List.of(tell(operation, operation.ifDropped(), reason, message));
+        if (operation.isCompleted()) return List.of();
+        pending.dropped(operation);
+        return List.of(fail(operation, operation.ifDropped(), reason, message));
     }
 
     private List<PipelineEffect<O>> closed() {
         isClosed = true;
         if (state == State.PAUSING) routing.pauseEnded();
         List<PipelineEffect<O>> effects =
-                tellAll(each -> tell(each, each.ifDropped(), Reason.CANCELLED, ""));
+                failAll(each -> fail(each, each.ifDropped(), Reason.CANCELLED, ""));
         switch (state) {
             case IDLE, CLOSING_UNUSED, ABANDONING -> {}
             case PAUSING -> state = State.IDLE;
@@ -379,22 +379,22 @@ public final class PipelineMachine<O> {
         return effects;
     }
 
-    private PipelineEffect<O> tellUndone(Piped<O> each) {
-        return tell(each, each.undone(), lastReason, problems.toString());
+    private PipelineEffect<O> failUndone(Piped<O> each) {
+        return fail(each, each.undone(), lastReason, errors.toString());
     }
 
-    private PipelineEffect<O> tell(
+    private PipelineEffect<O> fail(
             Piped<O> operation, Outcome outcome, Reason reason, String message) {
-        return tell(operation, new Failure(outcome, reason, message, routing.leader()));
+        return fail(operation, new Failure(outcome, reason, message, routing.leader()));
     }
 
-    private PipelineEffect<O> tell(Piped<O> operation, Failure failure) {
-        operation.told();
+    private PipelineEffect<O> fail(Piped<O> operation, Failure failure) {
+        operation.markCompleted();
         return new PipelineEffect.Fail<>(operation.operation(), failure);
     }
 
     private void note(Reason reason, String problem) {
         lastReason = reason;
-        problems.refused(asked, problem);
+        errors.refused(target, problem);
     }
 }

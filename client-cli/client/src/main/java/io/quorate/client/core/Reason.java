@@ -8,103 +8,103 @@ package io.quorate.client.core;
  */
 public enum Reason {
     /** Only the leader takes this request, and another member leads. */
-    NOT_LEADER(Remedy.NAMED_MEMBER),
+    NOT_LEADER(RetryAction.NAMED_MEMBER),
     /** The member that was asked knows no leader. */
-    NO_LEADER(Remedy.ANOTHER_MEMBER),
+    NO_LEADER(RetryAction.ANOTHER_MEMBER),
     /** A queue or a table of the member, or of this client, is full. */
-    OVERLOADED(Remedy.TIME),
+    OVERLOADED(RetryAction.TIME),
     /** The request breaks a rule or a limit. Repeating it does not help. */
-    INVALID(Remedy.NONE),
+    INVALID(RetryAction.NONE),
     /** This release of the server does not support the request. */
-    UNSUPPORTED(Remedy.NONE),
+    UNSUPPORTED(RetryAction.NONE),
     /** The keyspace does not exist. */
-    KEYSPACE_NOT_FOUND(Remedy.NONE),
+    KEYSPACE_NOT_FOUND(RetryAction.NONE),
     /** The leader stepped down, or the time ran out, before the write was answered. */
-    OUTCOME_UNKNOWN(Remedy.ANOTHER_MEMBER),
+    OUTCOME_UNKNOWN(RetryAction.ANOTHER_MEMBER),
     /** The member's disk has no free space for the log. Reads still work. */
-    NO_SPACE(Remedy.ANOTHER_MEMBER), // A leader without space transfers leadership.
+    NO_SPACE(RetryAction.ANOTHER_MEMBER), // A leader without space transfers leadership.
     /** The member is stopping. */
-    SHUTTING_DOWN(Remedy.ANOTHER_MEMBER),
+    SHUTTING_DOWN(RetryAction.ANOTHER_MEMBER),
     /** No majority confirmed in time that the member's response would be current. */
-    NOT_CONFIRMED(Remedy.ANOTHER_MEMBER),
+    NOT_CONFIRMED(RetryAction.ANOTHER_MEMBER),
     /** An earlier change of the members or of the leader is still under way. */
-    CHANGE_IN_PROGRESS(Remedy.TIME),
+    CHANGE_IN_PROGRESS(RetryAction.TIME),
     /** Too few of the voters that would remain after the change are up. */
-    WOULD_LOSE_QUORUM(Remedy.NONE),
+    WOULD_LOSE_QUORUM(RetryAction.NONE),
     /** Too few of the voters that would remain after the change have a healthy state. */
-    WOULD_LOSE_SOUND_MAJORITY(Remedy.NONE),
+    WOULD_LOSE_SOUND_MAJORITY(RetryAction.NONE),
     /** The members do not allow this change of them. The message says why. */
-    UNFIT_CHANGE(Remedy.NONE),
+    UNFIT_CHANGE(RetryAction.NONE),
     /** The leader did not find a successor in time, and has given up. */
-    NOT_HANDED_OVER(Remedy.NONE),
+    NOT_HANDED_OVER(RetryAction.NONE),
     /** The request names a revision that does not exist yet. */
-    FUTURE_REVISION(Remedy.NONE),
+    FUTURE_REVISION(RetryAction.NONE),
     /** The member did not catch up with the session in time. */
-    BEHIND(Remedy.NAMED_MEMBER),
+    BEHIND(RetryAction.NAMED_MEMBER),
     /** The session's token belongs to another cluster. */
-    FOREIGN_TOKEN(Remedy.NONE),
+    FOREIGN_TOKEN(RetryAction.NONE),
     /**
      * The session's token is from another epoch: the cluster was restored from a snapshot in
      * between. Begin a new session.
      */
-    OTHER_EPOCH(Remedy.NONE),
+    OTHER_EPOCH(RetryAction.NONE),
     /** The session's token contains a revision that the cluster has not reached. */
-    FUTURE_FLOOR(Remedy.NONE),
+    FUTURE_FLOOR(RetryAction.NONE),
     /** The operation would look at more keys, or hold more bytes, than one operation may. */
-    TOO_LARGE(Remedy.NONE),
+    TOO_LARGE(RetryAction.NONE),
     /**
      * The cluster does not know the registered client: it expired or was evicted. Its writes that
      * have no response may have taken effect.
      */
-    CLIENT_UNKNOWN(Remedy.NONE),
+    CLIENT_UNKNOWN(RetryAction.NONE),
     /** An earlier write of this ordered client has not taken effect yet. */
-    SEQUENCE_SKIPPED(Remedy.TIME),
+    SEQUENCE_SKIPPED(RetryAction.TIME),
     /** The cluster has answered this write before, and has not kept the result. */
-    ANSWER_NOT_KEPT(Remedy.NONE),
+    ANSWER_NOT_KEPT(RetryAction.NONE),
     /** A compaction removed the requested history. */
-    COMPACTED(Remedy.NONE),
+    COMPACTED(RetryAction.NONE),
     /** The lease does not exist. It may have ended. */
-    LEASE_NOT_FOUND(Remedy.NONE),
+    LEASE_NOT_FOUND(RetryAction.NONE),
     /** A lease with this id already exists. */
-    LEASE_EXISTS(Remedy.NONE),
+    LEASE_EXISTS(RetryAction.NONE),
     /** The client no longer holds the lock that the request's fence names. */
-    FENCE_STALE(Remedy.NONE),
+    FENCE_STALE(RetryAction.NONE),
     /** The member's state is corrupt or differs from the majority's, and is being replaced. */
-    STATE_UNSOUND(Remedy.ANOTHER_MEMBER),
+    STATE_UNSOUND(RetryAction.ANOTHER_MEMBER),
     /** The members' states differ, and no majority agrees on one. The cluster takes no writes. */
-    STATES_DIVIDED(Remedy.TIME),
+    STATES_DIVIDED(RetryAction.TIME),
     /** A keyspace with this name already exists. */
-    KEYSPACE_EXISTS(Remedy.NONE),
+    KEYSPACE_EXISTS(RetryAction.NONE),
     /** The keyspace has reached one of its limits, or the cluster its limit on keyspaces. */
-    KEYSPACE_FULL(Remedy.NONE),
+    KEYSPACE_FULL(RetryAction.NONE),
     /** The member belongs to another cluster than the one that the request is meant for. */
-    WRONG_CLUSTER(Remedy.ANOTHER_MEMBER),
+    WRONG_CLUSTER(RetryAction.ANOTHER_MEMBER),
     /** The client could not connect to any member. */
-    UNREACHABLE(Remedy.ANOTHER_MEMBER),
+    UNREACHABLE(RetryAction.ANOTHER_MEMBER),
     /** The connection broke before the response came. */
-    CONNECTION_LOST(Remedy.ANOTHER_MEMBER),
+    CONNECTION_LOST(RetryAction.ANOTHER_MEMBER),
     /** The call's timeout ended. */
-    DEADLINE_PASSED(Remedy.ANOTHER_MEMBER),
+    DEADLINE_PASSED(RetryAction.ANOTHER_MEMBER),
     /** The caller cancelled the call or closed the client. */
-    CANCELLED(Remedy.ANOTHER_MEMBER),
+    CANCELLED(RetryAction.ANOTHER_MEMBER),
     /** The server's response does not follow the protocol. */
-    PROTOCOL_BROKEN(Remedy.NONE),
+    PROTOCOL_BROKEN(RetryAction.NONE),
     /** A newer member's reason, which this client does not know. The facts have its words. */
-    OTHER(Remedy.NONE),
+    OTHER(RetryAction.NONE),
     /** Fewer replicas of a quorum keyspace answered than R or W asks for. */
-    TOO_FEW_REPLICAS(Remedy.ANOTHER_MEMBER),
+    TOO_FEW_REPLICAS(RetryAction.ANOTHER_MEMBER),
     /** The key has as many siblings as it may. Read it, and write with the context of that read. */
-    SIBLINGS_FULL(Remedy.NONE),
+    SIBLINGS_FULL(RetryAction.NONE),
     /** A get found several values of the key. */
-    CONFLICT(Remedy.NONE);
+    CONFLICT(RetryAction.NONE);
 
-    private final Remedy remedy;
+    private final RetryAction remedy;
 
-    Reason(Remedy remedy) {
+    Reason(RetryAction remedy) {
         this.remedy = remedy;
     }
 
-    Remedy remedy() {
+    RetryAction remedy() {
         return remedy;
     }
 
@@ -112,6 +112,6 @@ public enum Reason {
     public boolean mayPass() {
         // Waiting neither takes a cancellation back, nor brings a write that the client has given
         // up.
-        return remedy != Remedy.NONE && this != CANCELLED && this != SEQUENCE_SKIPPED;
+        return remedy != RetryAction.NONE && this != CANCELLED && this != SEQUENCE_SKIPPED;
     }
 }

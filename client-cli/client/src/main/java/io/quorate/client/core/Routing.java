@@ -32,21 +32,23 @@ public final class Routing {
 
     /**
      * How long a connection may be unused before the client closes it. NAT gateways and load
-     * balancers drop idle connections without notice, and a write that leaves on a dropped one has an unknown outcome.
+     * balancers drop idle connections without notice, and a write that leaves on a dropped one has
+     * an unknown outcome.
      */
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
     /** How long members forward calls before the client tries to reach the leader directly. */
-    static final long HANDED_ON_NANOS = 30_000_000_000L;
+    static final long FORWARDING_NANOS = 30_000_000_000L;
 
     /**
      * How long a connection may take to an endpoint that did not answer when it was asked last. A
      * name may have had many addresses that are gone, and a call without a leader asks them all.
      */
-    private static final long SILENT_PATIENCE_NANOS = 50_000_000L;
+    private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
     /**
-     * Pauses grow by their original length with each such number of waiting calls. So many calls together retry no more often than a few do.
+     * Pauses grow by their original length with each such number of waiting calls. So many calls
+     * together retry no more often than a few do.
      */
     private static final int CROWD = 16;
 
@@ -79,7 +81,7 @@ public final class Routing {
     private String unreachable = "";
 
     /** When to try that leader directly again. */
-    private long handedOnUntilNanos;
+    private long forwardedUntilNanos;
 
     private int waiting;
 
@@ -110,9 +112,7 @@ public final class Routing {
         return new Routing(book, random, itsSucceeded);
     }
 
-    /**
-     * The endpoint of an address. Adds it if it is new, unless configured ones fill the table.
-     */
+    /** The endpoint of an address. Adds it if it is new, unless configured ones fill the table. */
     public Optional<Endpoint> endpointOf(String address) {
         return book.endpointOf(address);
     }
@@ -209,10 +209,10 @@ public final class Routing {
     void noteOtherCluster(Endpoint endpoint, long itsCluster) {
         notLeading(endpoint);
         if (itsCluster == clusterId()) return;
-        book.noteStranger(endpoint);
+        book.markForeign(endpoint);
         boolean isGiven = endpoint.index() < configured;
         if (itsCluster == 0 || !isGiven || book.trustsAny()) return;
-        book.adoptStrangers(itsCluster);
+        book.adoptForeignCluster(itsCluster);
     }
 
     /** The leader that the client last heard of. */
@@ -230,7 +230,7 @@ public final class Routing {
      */
     Optional<Endpoint> next(CallKind kind, long tried) {
         boolean isLocal = kind == CallKind.LOCAL_READ || kind == CallKind.SLOW_LOCAL_READ;
-        boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasStrangers());
+        boolean anywhere = kind != CallKind.ASK_ONE && (!isLocal || book.hasForeign());
         boolean knowsLeader = leader != null && book.has(leader);
         if (anywhere && knowsLeader && isUntried(leader, tried)) return Optional.of(leader);
         if (isLocal || avoided == 0) return nextOf(tried, anywhere);
@@ -315,13 +315,13 @@ public final class Routing {
         if (named.isPresent() && book.isTrusted(named.get())) return false;
         named.ifPresent(book::trust);
         unreachable = refused.hint().node();
-        handedOnUntilNanos = nowNanos + HANDED_ON_NANOS;
+        forwardedUntilNanos = nowNanos + FORWARDING_NANOS;
         return true;
     }
 
     /** Whether members are to forward calls to the leader. */
     public boolean isHandedOn(long nowNanos) {
-        return !unreachable.isEmpty() && nowNanos - handedOnUntilNanos < 0;
+        return !unreachable.isEmpty() && nowNanos - forwardedUntilNanos < 0;
     }
 
     /**
@@ -356,7 +356,7 @@ public final class Routing {
     /** An endpoint does not answer. Others come first until it does. */
     void failed(Endpoint endpoint) {
         notLeading(endpoint);
-        book.noteSilent(endpoint);
+        book.markSilent(endpoint);
         if (endpoint.index() == preferred) preferred = (preferred + 1) % configured;
         firstOfSilent = endpoint.index() + 1;
         lookForSilent();
@@ -366,8 +366,9 @@ public final class Routing {
      * A member has refused a request. If the cause may be its own, others come first for a while.
      */
     void refused(long nowNanos, Endpoint endpoint, Outcome outcome, Reason reason) {
-        spoke(endpoint);
-        boolean isUnready = reason.remedy() == Remedy.ANOTHER_MEMBER || reason == Reason.BEHIND;
+        responded(endpoint);
+        boolean isUnready =
+                reason.remedy() == RetryAction.ANOTHER_MEMBER || reason == Reason.BEHIND;
         if (outcome == Outcome.UNKNOWN || isUnready) avoid(nowNanos, endpoint);
     }
 
@@ -394,14 +395,14 @@ public final class Routing {
     }
 
     /** How long a connection to an endpoint may take before another one is asked. */
-    long connectPatienceNanos(Endpoint endpoint) {
+    long connectTimeoutNanos(Endpoint endpoint) {
         return book.isSilent(endpoint) && !isLeader(endpoint)
-                ? SILENT_PATIENCE_NANOS
+                ? SILENT_CONNECT_TIMEOUT_NANOS
                 : CallMachine.CONNECT_PATIENCE_NANOS;
     }
 
     /** An endpoint has answered. */
-    void spoke(Endpoint endpoint) {
+    void responded(Endpoint endpoint) {
         book.trust(endpoint);
         avoided &= ~(1L << endpoint.index());
     }

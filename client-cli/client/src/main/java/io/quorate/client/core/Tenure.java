@@ -10,24 +10,24 @@ package io.quorate.client.core;
 public record Tenure(long client, long ttlNanos) {
 
     /** How often the client renews it within its time to live. */
-    private static final int HEARD_OF_TIMES = 3;
+    private static final int RENEWALS_PER_TTL = 3;
 
     /** After a failure, the client tries again after this part of the time to live. */
-    private static final int AGAIN_TIMES = 30;
+    private static final int RETRIES_PER_TTL = 30;
 
     /** The time between two renewals. */
     public long pauseNanos() {
-        return ttlNanos / HEARD_OF_TIMES;
+        return ttlNanos / RENEWALS_PER_TTL;
     }
 
     /** The timeout of one renewal, after which the client begins another. */
     public long patienceNanos() {
-        return ttlNanos / HEARD_OF_TIMES;
+        return ttlNanos / RENEWALS_PER_TTL;
     }
 
     /** The pause after a renewal that failed. */
     public long againNanos() {
-        return ttlNanos / AGAIN_TIMES;
+        return ttlNanos / RETRIES_PER_TTL;
     }
 
     /** Whether a renewal that failed for this reason means that the registration is lost. */

@@ -49,14 +49,14 @@ public final class WatchMachine<E> {
     private final Routing routing;
     private final long silenceNanos;
     private final long beginByNanos;
-    private final Map<String, String> problems = new LinkedHashMap<>();
+    private final Map<String, String> errors = new LinkedHashMap<>();
     private final List<WatchInput.Dated<E>> held = new ArrayList<>();
     private State state = State.NEW;
-    private Endpoint asked;
+    private Endpoint target;
     private long tried;
     private int rounds;
     private long dueNanos;
-    private long openPatienceEndsNanos;
+    private long openTimeoutEndsNanos;
     private long next;
     private boolean hasBegun;
     private long clusterId;
@@ -120,11 +120,11 @@ public final class WatchMachine<E> {
         Optional<Endpoint> endpoint = routing.nextOfAll(tried);
         if (endpoint.isEmpty()) return pause(now);
         state = State.OPENING;
-        asked = endpoint.get();
-        tried |= 1L << asked.index();
-        openPatienceEndsNanos = now + OPEN_PATIENCE_NANOS;
+        target = endpoint.get();
+        tried |= 1L << target.index();
+        openTimeoutEndsNanos = now + OPEN_PATIENCE_NANOS;
         dueNanos = beforeBegin(now + CallMachine.CONNECT_PATIENCE_NANOS);
-        return List.of(new WatchEffect.Open<>(asked, next));
+        return List.of(new WatchEffect.Open<>(target, next));
     }
 
     private List<WatchEffect<E>> pause(long now) {
@@ -147,12 +147,12 @@ public final class WatchMachine<E> {
         boolean isFirst = !hasBegun;
         begins();
         dueNanos = now + silenceNanos;
-        Optional<String> nonsense = add(response.events(), through);
-        if (nonsense.isPresent()) {
+        Optional<String> violation = add(response.events(), through);
+        if (violation.isPresent()) {
             state = State.ENDED;
             return List.of(
                     new WatchEffect.Abandon<>(),
-                    failure(Reason.PROTOCOL_BROKEN, asked.address() + ": " + nonsense.get()));
+                    failure(Reason.PROTOCOL_BROKEN, target.address() + ": " + violation.get()));
         }
         List<WatchEffect<E>> effects = new ArrayList<>();
         deliverThrough(through, effects);
@@ -168,9 +168,9 @@ public final class WatchMachine<E> {
         if (!hasBegun) clusterId = routing.clusterId();
         hasBegun = true;
         rounds = 0;
-        tried = 1L << asked.index();
-        problems.clear();
-        routing.spoke(asked);
+        tried = 1L << target.index();
+        errors.clear();
+        routing.responded(target);
     }
 
     /** Holds the new events. Returns what is wrong if they are out of order. */
@@ -208,19 +208,20 @@ public final class WatchMachine<E> {
     private List<WatchEffect<E>> refused(long now, WatchInput.Refused<E> refusal) {
         Reason reason = refusal.reason();
         String message = refusal.message();
-        routing.refused(now, asked, Outcome.NOT_DONE, reason);
-        if (reason == Reason.WRONG_CLUSTER) routing.noteOtherCluster(asked, refusal.clusterId());
+        routing.refused(now, target, Outcome.NOT_DONE, reason);
+        if (reason == Reason.WRONG_CLUSTER) routing.noteOtherCluster(target, refusal.clusterId());
         lastReason = reason;
         note(message);
         boolean isClusterReplaced =
                 reason == Reason.WRONG_CLUSTER && hasBegun && routing.clusterId() != clusterId;
-        if (isClusterReplaced || reason.remedy() == Remedy.NONE) return fail(now, reason, message);
+        if (isClusterReplaced || reason.remedy() == RetryAction.NONE)
+            return fail(now, reason, message);
         return openNext(now);
     }
 
     private List<WatchEffect<E>> broken(long now, String message) {
         if (state == State.ENDED) return List.of();
-        if (!isCancelled) routing.failed(asked);
+        if (!isCancelled) routing.failed(target);
         if (lastReason == Reason.UNREACHABLE && state == State.WATCHING) {
             lastReason = Reason.CONNECTION_LOST;
         }
@@ -246,8 +247,8 @@ public final class WatchMachine<E> {
     /** Gives the endpoint up if it is not connected or does not answer in time. */
     private List<WatchEffect<E>> stillUnopened(long now, Sent sent) {
         boolean isTooLate = !hasBegun && now >= beginByNanos;
-        if (sent == Sent.NEVER || isTooLate || now >= openPatienceEndsNanos) return abandon();
-        dueNanos = beforeBegin(openPatienceEndsNanos);
+        if (sent == Sent.NEVER || isTooLate || now >= openTimeoutEndsNanos) return abandon();
+        dueNanos = beforeBegin(openTimeoutEndsNanos);
         return List.of();
     }
 
@@ -266,12 +267,12 @@ public final class WatchMachine<E> {
     }
 
     private void note(String problem) {
-        problems.put(asked.address(), problem);
+        errors.put(target.address(), problem);
     }
 
     private List<WatchEffect<E>> failUnbegun() {
         var facts = new StringBuilder();
-        problems.forEach(
+        errors.forEach(
                 (address, problem) -> {
                     if (!facts.isEmpty()) facts.append("; ");
                     facts.append(address).append(": ").append(problem);

@@ -1,8 +1,8 @@
 /**
- * The rules of the client as pure code: which endpoint a call asks, what it does with each response,
- * when it asks again, and what it may say about the outcome. There is no clock, no thread and no
- * I/O; random numbers come from a generator that the caller passes in. This package must not know
- * gRPC, Netty, protobuf or the content of requests.
+ * The rules of the client as pure code: which endpoint a call asks, what it does with each
+ * response, when it asks again, and what it may say about the outcome. There is no clock, no thread
+ * and no I/O; random numbers come from a generator that the caller passes in. This package must not
+ * know gRPC, Netty, protobuf or the content of requests.
  *
  * <p>This package is internal. Programs should use only the types that the client's own methods
  * take or return: {@code Outcome}, {@code Reason}, {@code Guarantee}, {@code LeaderHint} and {@code

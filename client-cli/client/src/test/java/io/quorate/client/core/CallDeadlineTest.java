@@ -41,7 +41,7 @@ final class CallDeadlineTest extends CallCases {
     }
 
     @Test
-    void anAnswerThatComesWhileTheCallIsGivenUpCounts() {
+    void aResponseThatComesWhileTheCallIsGivenUpCounts() {
         var put = call(CallKind.WRITE);
         put.step(0, STARTED);
         put.step(DEADLINE, SILENT);
@@ -132,7 +132,7 @@ final class CallDeadlineTest extends CallCases {
     }
 
     @Test
-    void aReadWithNobodyElseToAskWaitsForItsAnswer() {
+    void aReadWithNobodyElseToAskWaitsForItsResponse() {
         var get =
                 new CallMachine(
                         new Routing(List.of("a:1"), new SplittableRandom(1)),

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 final class CallMachineTest extends CallCases {
 
     @Test
-    void anAnswerEndsTheCall() {
+    void aResponseEndsTheCall() {
         var put = call(CallKind.WRITE);
         assertEquals(TO_A, put.step(0, STARTED));
         assertEquals(SUCCEED, put.step(1, new Input.Answered("n1")));
@@ -98,7 +98,7 @@ final class CallMachineTest extends CallCases {
     }
 
     @Test
-    void membersHandOnWhatIsForALeaderOutOfReachUntilAnotherLeads() {
+    void membersForwardWhatIsForALeaderOutOfReachUntilAnotherLeads() {
         var first = call(CallKind.WRITE);
         assertEquals(TO_A, first.step(0, STARTED));
         assertEquals(send(3, "inside:1"), first.step(1, notLeader("n3", "inside:1")));
@@ -108,7 +108,7 @@ final class CallMachineTest extends CallCases {
         assertTrue(routing.isHandedOn(3));
         assertEquals(SUCCEED, first.step(4, new Input.Answered("n3")));
         assertTrue(routing.isHandedOn(5));
-        assertFalse(routing.isHandedOn(3 + Routing.HANDED_ON_NANOS));
+        assertFalse(routing.isHandedOn(3 + Routing.FORWARDING_NANOS));
 
         var second = call(CallKind.WRITE);
         assertEquals(TO_B, second.step(6, STARTED));
@@ -142,7 +142,7 @@ final class CallMachineTest extends CallCases {
     @Test
     void anEndpointThatHungAndAnswersIsInItsPlaceAgain() {
         routing.failed(routing.configured().get(1));
-        routing.spoke(routing.configured().get(1));
+        routing.responded(routing.configured().get(1));
         var put = call(CallKind.WRITE);
         assertEquals(TO_A, put.step(0, STARTED));
         assertEquals(TO_B, put.step(1, refused(Reason.NO_LEADER)));
@@ -267,7 +267,7 @@ final class CallMachineTest extends CallCases {
     }
 
     @Test
-    void whatALeaderHasNoRoomForIsTakenByItsSuccessor() {
+    void aWriteRefusedForAFullDiskGoesToTheNextLeader() {
         var put = call(CallKind.WRITE);
         put.step(0, STARTED);
         assertEquals(TO_B, put.step(1, refused(Reason.NO_SPACE)));

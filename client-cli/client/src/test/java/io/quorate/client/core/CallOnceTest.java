@@ -83,7 +83,7 @@ final class CallOnceTest extends CallCases {
     }
 
     @Test
-    void isDoneIfItsAnswerIsNotKept() {
+    void isDoneIfItsResponseIsNotKept() {
         var notKept =
                 new Input.Refused(
                         Outcome.DONE, Reason.ANSWER_NOT_KEPT, LeaderHint.NONE, 0, "not kept");

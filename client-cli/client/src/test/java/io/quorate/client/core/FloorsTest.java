@@ -57,7 +57,7 @@ final class FloorsTest {
     }
 
     @Test
-    void anAnswerOfAnotherEpochOrClusterBeginsAnew() {
+    void aResponseOfAnotherEpochOrClusterBeginsAnew() {
         Floors next = SESSION.afterRead(new Place(7, 2, 3));
         assertEquals(Floors.NONE.afterRead(new Place(7, 2, 3)), next);
         assertEquals(3, next.demand(Floors.FIRST_GROUP, ALL));
@@ -65,7 +65,7 @@ final class FloorsTest {
 
     /** A member that has just joined a restored cluster has no state, and says epoch 0. */
     @Test
-    void anAnswerOfAnEarlierEpochChangesNothing() {
+    void aResponseOfAnEarlierEpochChangesNothing() {
         assertEquals(
                 SESSION, SESSION.afterRead(new Place(7, 0, 0)).afterWrite(new Place(7, 0, 99)));
     }

@@ -64,7 +64,7 @@ final class NearestMemberTest extends CallCases {
         call(routing, CallKind.LOCAL_READ, 0, REFUSED_CONNECTION, by("n2"));
         assertEquals(TO_B, call(routing, CallKind.LOCAL_READ, Routing.AWAY_NANOS, by("n2")));
 
-        routing.spoke(routing.configured().getFirst());
+        routing.responded(routing.configured().getFirst());
 
         assertEquals(TO_A, call(routing, CallKind.LOCAL_READ, 2 * Routing.AWAY_NANOS));
     }

@@ -108,7 +108,7 @@ class PipelineMachineTest extends PipelineCases {
 
     /** As servers of release 0.1.0 do when the state has no room for a lease. */
     @Test
-    void aServerThatEndsAStreamWithoutAWordIsAskedAgainAfterAPause() {
+    void aStreamThatEndsWithoutAReasonIsRetriedAfterAPause() {
         write("w1");
         writable();
         assertEquals(List.of(FINISH), refused(Outcome.NOT_DONE, Reason.OVERLOADED));
@@ -310,7 +310,7 @@ class PipelineMachineTest extends PipelineCases {
     }
 
     @Test
-    void whoClosesAPipelineIsToldOfEach() {
+    void closingReportsTheOutcomeOfEachOperation() {
         read("r1");
         write("w1");
         writable();
@@ -325,7 +325,7 @@ class PipelineMachineTest extends PipelineCases {
     }
 
     @Test
-    void aResultOfNothingEndsTheStream() {
+    void anUnexpectedResultEndsTheStream() {
         write("w1");
         writable();
         answered();

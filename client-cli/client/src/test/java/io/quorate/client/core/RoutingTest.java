@@ -24,7 +24,7 @@ final class RoutingTest {
 
     /** A hint that means a listener of another cluster here is a mistake, and stays one. */
     @Test
-    void whomAHintAloneNamedIsNoSuccessorOfAClusterThatIsDown() {
+    void aHintedEndpointCannotReplaceTheCluster() {
         routing.met(CLUSTER);
         routing.failed(configured);
         routing.noteOtherCluster(hinted, ANOTHER);
@@ -33,7 +33,7 @@ final class RoutingTest {
 
     /** As after a restore from a snapshot. */
     @Test
-    void anEndpointThatTheClientWasGivenMayBeOfASuccessor() {
+    void aConfiguredEndpointMayReplaceTheCluster() {
         routing.met(CLUSTER);
         routing.noteOtherCluster(hinted, ANOTHER);
         assertEquals(CLUSTER, routing.clusterId(), "the endpoint was not asked yet");
@@ -91,7 +91,7 @@ final class RoutingTest {
             Endpoint leader = routing.learnLeader(new LeaderHint("n3", "pod:" + i)).orElseThrow();
             assertEquals("pod:" + i, round(CallKind.WRITE).getFirst());
             routing.failed(leader);
-            routing.spoke(hinted);
+            routing.responded(hinted);
         }
         assertEquals(List.of("a:1", hinted.address()), round(CallKind.WRITE).subList(0, 2));
         assertEquals(Routing.ADDRESSES_MAX, round(CallKind.WRITE).size());

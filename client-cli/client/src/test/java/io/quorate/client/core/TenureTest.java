@@ -10,10 +10,10 @@ final class TenureTest {
     private static final Tenure TENURE = new Tenure(7, 600);
 
     @Test
-    void isKeptEvenIfOneTimeIsInVain() {
+    void survivesOneFailedRenewal() {
         long secondTime = TENURE.pauseNanos() + TENURE.patienceNanos() + TENURE.againNanos();
-        long patience = TENURE.ttlNanos() - secondTime;
-        assertTrue(patience > TENURE.patienceNanos() / 2, "only so much time is left: " + patience);
+        long timeout = TENURE.ttlNanos() - secondTime;
+        assertTrue(timeout > TENURE.patienceNanos() / 2, "only so much time is left: " + timeout);
     }
 
     @Test

@@ -76,7 +76,7 @@ class WatchMachineTest {
     }
 
     @Test
-    void aStreamThatBreaksIsFollowedByOneBehindWhatIsThrough() {
+    void aBrokenStreamResumesAfterTheLastCompleteRevision() {
         start();
         step(arrived(6, 5, "x", 7, "begun"));
         assertEquals(List.of(open(b, 7)), step(new WatchInput.Broken<>("reset")));
@@ -107,7 +107,7 @@ class WatchMachineTest {
     }
 
     @Test
-    void whatNoOtherMemberWouldMendEndsIt() {
+    void aPermanentErrorEndsTheWatch() {
         for (Reason reason : List.of(Reason.COMPACTED, Reason.FUTURE_REVISION, Reason.INVALID)) {
             machine = from(5);
             start();
@@ -172,7 +172,7 @@ class WatchMachineTest {
     }
 
     @Test
-    void whatBreaksTheOrderIsNotHandedOn() {
+    void eventsOutOfOrderAreNotDelivered() {
         for (WatchInput<String> nonsense :
                 List.of(arrived(6, 4, "old"), arrived(8, 8, "x", 7, "y"), arrived(3))) {
             machine = from(5);
@@ -195,7 +195,7 @@ class WatchMachineTest {
 
     /** Its revisions are other changes: what it would show next follows nothing that it showed. */
     @Test
-    void endsWhereAllWhoAnswerAreOfAnotherClusterThanItShowed() {
+    void endsWhenTheClusterIsReplaced() {
         start();
         routing.met(1);
         step(arrived(4));

@@ -1,13 +1,13 @@
 package io.quorate.adapter.grpc.access;
 
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResponseHeader;
@@ -17,22 +17,23 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The consistency level of a read. It makes the request to the replica and the header of the response.
+ * The consistency level of a read. It makes the request to the replica and the header of the
+ * response.
  */
 public sealed interface ReadLevel {
 
-    ReadLevel LINEARIZABLE = new Now(Arrival.Level.LINEARIZABLE);
-    ReadLevel EVENTUAL = new Now(Arrival.Level.EVENTUAL);
+    ReadLevel LINEARIZABLE = new Current(ReplicaInput.ReadLevel.LINEARIZABLE);
+    ReadLevel EVENTUAL = new Current(ReplicaInput.ReadLevel.EVENTUAL);
 
     /** The request to the replica. */
-    Arrival.Request read(ReadAnswer answer);
+    ReplicaInput.Request read(ReadCallback callback);
 
     /** The header of the response. */
-    ResponseHeader header(Headers headers, Standing standing);
+    ResponseHeader header(ResponseHeaders headers, ReplicaPosition position);
 
     /** The level that a request asks for. Throws the call's status if its options are invalid. */
-    static ReadLevel of(RequestContext context, Headers headers) {
-        checkGoTogether(context);
+    static ReadLevel of(RequestContext context, ResponseHeaders headers) {
+        checkCompatible(context);
         return switch (context.getLevel()) {
             case CONSISTENCY_LEVEL_UNSPECIFIED, LINEARIZABLE -> LINEARIZABLE;
             case EVENTUAL -> EVENTUAL;
@@ -40,7 +41,8 @@ public sealed interface ReadLevel {
             case SESSION -> Session.of(context, headers);
             case BOUNDED -> Bounded.of(context);
             case UNRECOGNIZED ->
-                    throw Failures.invalid("unknown consistency level " + context.getLevelValue());
+                    throw GrpcErrors.invalid(
+                            "unknown consistency level " + context.getLevelValue());
         };
     }
 
@@ -48,37 +50,38 @@ public sealed interface ReadLevel {
      * Refuses options that the level ignores, because the client would rely on a promise that
      * nothing keeps.
      */
-    private static void checkGoTogether(RequestContext context) {
+    private static void checkCompatible(RequestContext context) {
         ConsistencyLevel level = context.getLevel();
         if ((context.getAtRevision() != 0) != (level == ConsistencyLevel.AT_REVISION)) {
-            throw Failures.invalid("at_revision and the level AT_REVISION need each other");
+            throw GrpcErrors.invalid("at_revision and the level AT_REVISION need each other");
         }
         if ((context.getMaxStalenessMs() != 0) != (level == ConsistencyLevel.BOUNDED)) {
-            throw Failures.invalid("max_staleness_ms and the level BOUNDED need each other");
+            throw GrpcErrors.invalid("max_staleness_ms and the level BOUNDED need each other");
         }
         boolean isOfSession =
                 !context.getSessionToken().isEmpty()
                         || context.getGuaranteesCount() != 0
                         || context.getWaitMs() != 0;
         if (isOfSession && level != ConsistencyLevel.SESSION) {
-            throw Failures.invalid("session_token, guarantees and wait_ms need the level SESSION");
+            throw GrpcErrors.invalid(
+                    "session_token, guarantees and wait_ms need the level SESSION");
         }
     }
 
     /** The current state. */
-    record Now(Arrival.Level level) implements ReadLevel {
+    record Current(ReplicaInput.ReadLevel level) implements ReadLevel {
 
         @Override
-        public Arrival.Request read(ReadAnswer answer) {
+        public ReplicaInput.Request read(ReadCallback callback) {
             return switch (level) {
-                case LINEARIZABLE -> new Arrival.Read(level, answer);
-                case EVENTUAL -> new Arrival.Read(level, new OfAnyState(answer));
+                case LINEARIZABLE -> new ReplicaInput.Read(level, callback);
+                case EVENTUAL -> new ReplicaInput.Read(level, new EventualReadGuard(callback));
             };
         }
 
         @Override
-        public ResponseHeader header(Headers headers, Standing standing) {
-            return headers.ofRead(standing, level);
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofRead(position, level);
         }
     }
 
@@ -86,31 +89,34 @@ public sealed interface ReadLevel {
     record AtRevision(long revision) implements ReadLevel {
 
         private static AtRevision of(RequestContext context) {
-            if (context.getAtRevision() < 0) throw Failures.invalid("at_revision is over 2^63");
+            if (context.getAtRevision() < 0) throw GrpcErrors.invalid("at_revision is over 2^63");
             return new AtRevision(context.getAtRevision());
         }
 
         @Override
-        public Arrival.Request read(ReadAnswer answer) {
-            return new Arrival.ReadPast(revision, answer);
+        public ReplicaInput.Request read(ReadCallback callback) {
+            return new ReplicaInput.ReadAtRevision(revision, callback);
         }
 
         @Override
-        public ResponseHeader header(Headers headers, Standing standing) {
-            return headers.ofReadAt(standing, revision);
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofReadAt(position, revision);
         }
     }
 
     /** This node's state, once it includes what the session has seen. */
     record Session(
-            Token token, List<SessionGuarantee> guarantees, long waitNanosMax, GroupId lastGroup)
+            SessionTokenState token,
+            List<SessionGuarantee> guarantees,
+            long waitNanosMax,
+            GroupId lastGroup)
             implements ReadLevel {
 
-        private static Session of(RequestContext context, Headers headers) {
+        private static Session of(RequestContext context, ResponseHeaders headers) {
             List<SessionGuarantee> guarantees = context.getGuaranteesList();
             if (guarantees.contains(SessionGuarantee.UNRECOGNIZED)
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
-                throw Failures.invalid("unknown session guarantee");
+                throw GrpcErrors.invalid("unknown session guarantee");
             }
             // A longer time, or one beyond 2^63, means the replica's own limit.
             long waitMs = context.getWaitMs();
@@ -124,17 +130,17 @@ public sealed interface ReadLevel {
 
         /** A new session has seen nothing yet, so it accepts any state. */
         @Override
-        public Arrival.Request read(ReadAnswer answer) {
-            if (token.isNew()) return EVENTUAL.read(answer);
+        public ReplicaInput.Request read(ReadCallback callback) {
+            if (token.isNew()) return EVENTUAL.read(callback);
             // The name of the keyspace may belong to a group that this node does not know yet.
-            if (token.goesBeyond(lastGroup)) return LINEARIZABLE.read(answer);
-            Floor floor = token.demand(guarantees);
-            return new Arrival.ReadSession(floor, waitNanosMax, answer);
+            if (token.usesGroupAfter(lastGroup)) return LINEARIZABLE.read(callback);
+            Floor floor = token.requiredFloor(guarantees);
+            return new ReplicaInput.ReadSession(floor, waitNanosMax, callback);
         }
 
         @Override
-        public ResponseHeader header(Headers headers, Standing standing) {
-            return headers.ofSession(standing, token, guarantees);
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofSession(position, token, guarantees);
         }
     }
 
@@ -147,19 +153,19 @@ public sealed interface ReadLevel {
         private static Bounded of(RequestContext context) {
             long millis = context.getMaxStalenessMs();
             if (millis < 0 || millis > MILLIS_MAX) {
-                throw Failures.invalid("max_staleness_ms is at most " + MILLIS_MAX);
+                throw GrpcErrors.invalid("max_staleness_ms is at most " + MILLIS_MAX);
             }
             return new Bounded(TimeUnit.MILLISECONDS.toNanos(millis));
         }
 
         @Override
-        public Arrival.Request read(ReadAnswer answer) {
-            return new Arrival.ReadBounded(stalenessNanosMax, answer);
+        public ReplicaInput.Request read(ReadCallback callback) {
+            return new ReplicaInput.ReadBounded(stalenessNanosMax, callback);
         }
 
         @Override
-        public ResponseHeader header(Headers headers, Standing standing) {
-            return headers.ofBounded(standing);
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofBounded(position);
         }
     }
 }

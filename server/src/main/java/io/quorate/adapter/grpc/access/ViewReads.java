@@ -1,14 +1,14 @@
 package io.quorate.adapter.grpc.access;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Asker;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.OpenReads;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.KeyValueView;
-import io.quorate.replica.Failure;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.replica.api.Failure;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
@@ -19,42 +19,43 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs long reads off the event loop. The loop confirms each like any other read and takes a view, and a pool
- * reads the view.
+ * Runs long reads off the event loop. The loop confirms each like any other read and takes a view,
+ * and a pool reads the view.
  */
 public final class ViewReads {
 
     /**
-     * How many views a node may have open. Each keeps the store from reclaiming the rows that are visible in it.
+     * How many views a node may have open. Each keeps the store from reclaiming the rows that are
+     * visible in it.
      */
     private static final int OPEN_MAX = 256;
 
-    private final KeyspaceNames names;
-    private final Headers headers;
-    private final Failures failures;
+    private final KeyspaceResolver names;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
     private final Executor pool;
-    private final AnswerRoom answers;
+    private final ResponseBudget responseBudget;
     private final AtomicInteger open;
     private final AtomicInteger sorts;
 
     /** Takes the pool that reads views. It must not be the loop. */
     public ViewReads(
-            KeyspaceNames names,
-            Headers headers,
-            Failures failures,
+            KeyspaceResolver names,
+            ResponseHeaders headers,
+            GrpcErrors failures,
             Executor pool,
-            AnswerRoom answers,
+            ResponseBudget responseBudget,
             OpenReads ofNode) {
         this.names = names;
         this.headers = headers;
         this.failures = failures;
         this.pool = pool;
-        this.answers = answers;
+        this.responseBudget = responseBudget;
         this.open = ofNode.views();
         this.sorts = ofNode.sorts();
     }
 
-    public Headers headers() {
+    public ResponseHeaders headers() {
         return headers;
     }
 
@@ -62,8 +63,8 @@ public final class ViewReads {
         return pool;
     }
 
-    public AnswerRoom answers() {
-        return answers;
+    public ResponseBudget responseBudget() {
+        return responseBudget;
     }
 
     /** Counts the sorted ranges of the node. */
@@ -72,7 +73,7 @@ public final class ViewReads {
     }
 
     /** Reads a view. */
-    public interface OnView {
+    public interface ViewReader {
         /** Gets the response header, the view, and the number of the keyspace to read. */
         void read(ResponseHeader header, KeyValueView view, int keyspace);
     }
@@ -81,20 +82,22 @@ public final class ViewReads {
      * Takes a view as soon as the level's condition holds.
      *
      * @param keyspace the name of the keyspace to read
-     * @param asker is notified of why the read failed, for example because there is no such keyspace
+     * @param failureCallback is notified of why the read failed, for example because there is no
+     *     such keyspace
      * @param then called on the loop; it has to {@link #close close} the view
      */
-    public void begin(ReadLevel level, String keyspace, Asker asker, OnView then) {
+    public void begin(
+            ReadLevel level, String keyspace, FailureCallback failureCallback, ViewReader then) {
         names.read(
                 level::read,
                 keyspace,
-                asker,
-                (state, standing, id) ->
-                        open(state, asker)
+                failureCallback,
+                (state, position, id) ->
+                        open(state, failureCallback)
                                 .ifPresent(
                                         view ->
                                                 then.read(
-                                                        level.header(headers, standing),
+                                                        level.header(headers, position),
                                                         view,
                                                         id)));
     }
@@ -106,11 +109,15 @@ public final class ViewReads {
      *
      * @param then called on the loop; it has to {@link #close close} the view
      */
-    public void again(int keyspace, long revision, Asker asker, Consumer<KeyValueView> then) {
+    public void reopen(
+            int keyspace,
+            long revision,
+            FailureCallback failureCallback,
+            Consumer<KeyValueView> then) {
         names.readIn(
                 new ReadLevel.AtRevision(revision),
                 keyspace,
-                asker,
+                failureCallback,
                 (state, _, _) -> {
                     open.incrementAndGet();
                     then.accept(state.view());
@@ -123,14 +130,14 @@ public final class ViewReads {
     }
 
     /** Whether views that are not needed at the moment should be closed. */
-    public boolean isCrowded() {
+    public boolean isUnderPressure() {
         return open.get() > OPEN_MAX / 2;
     }
 
-    private Optional<KeyValueView> open(KeyValueMachine state, Asker asker) {
+    private Optional<KeyValueView> open(KeyValueMachine state, FailureCallback failureCallback) {
         if (open.incrementAndGet() <= OPEN_MAX) return Optional.of(state.view());
         open.decrementAndGet();
-        asker.failed(new Failure.Overloaded("views"));
+        failureCallback.failed(new Failure.Overloaded("views"));
         return Optional.empty();
     }
 
@@ -139,47 +146,47 @@ public final class ViewReads {
      * reports the result. If the read fails, for example because the keyspace was deleted, the call
      * ends with the reason.
      */
-    public <T> void look(
+    public <T> void query(
             int keyspace,
             StreamObserver<?> call,
-            Function<KeyValueView, T> look,
+            Function<KeyValueView, T> query,
             BiConsumer<ResponseHeader, T> then) {
-        Asker asker = asker(call);
+        FailureCallback failureCallback = failureCallback(call);
         names.readIn(
                 ReadLevel.LINEARIZABLE,
                 keyspace,
-                asker,
-                (state, standing, _) -> {
-                    ResponseHeader header = ReadLevel.LINEARIZABLE.header(headers, standing);
-                    open(state, asker)
+                failureCallback,
+                (state, position, _) -> {
+                    ResponseHeader header = ReadLevel.LINEARIZABLE.header(headers, position);
+                    open(state, failureCallback)
                             .ifPresent(
                                     view ->
                                             pool.execute(
-                                                    () -> look(call, header, view, look, then)));
+                                                    () -> query(call, header, view, query, then)));
                 });
     }
 
-    private <T> void look(
+    private <T> void query(
             StreamObserver<?> call,
             ResponseHeader header,
             KeyValueView view,
-            Function<KeyValueView, T> look,
+            Function<KeyValueView, T> query,
             BiConsumer<ResponseHeader, T> then) {
-        T seen;
+        T result;
         try {
-            seen = look.apply(view);
+            result = query.apply(view);
         } catch (IllegalStateException storeIsClosed) {
-            stopping(call);
+            failAsStopping(call);
             return;
         } finally {
             close(view);
         }
-        then.accept(header, seen);
+        then.accept(header, result);
     }
 
     /** The failure callback for a call that reads. */
-    public Asker asker(StreamObserver<?> call) {
-        return Asker.of(call, failures);
+    public FailureCallback failureCallback(StreamObserver<?> call) {
+        return FailureCallback.of(call, failures);
     }
 
     /** Closes a view. Any thread may call this. */
@@ -189,7 +196,7 @@ public final class ViewReads {
     }
 
     /** Ends a call because the store was closed during its read. */
-    public void stopping(StreamObserver<?> call) {
-        asker(call).failed(new Failure.ShuttingDown());
+    public void failAsStopping(StreamObserver<?> call) {
+        failureCallback(call).failed(new Failure.ShuttingDown());
     }
 }

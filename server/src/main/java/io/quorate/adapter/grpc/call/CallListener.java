@@ -7,7 +7,7 @@ public interface CallListener {
     String UNKNOWN = "unknown";
 
     /** A listener that ignores everything. */
-    CallListener NOBODY =
+    CallListener NO_OP =
             new CallListener() {
                 @Override
                 public void handled(
@@ -17,7 +17,7 @@ public interface CallListener {
                 public void pipelined(Kind kind, int operations, long nanos) {}
 
                 @Override
-                public void objected(String reason) {}
+                public void commandRejected(String reason) {}
             };
 
     /** The kinds of calls. */
@@ -56,5 +56,5 @@ public interface CallListener {
      *
      * @param reason the {@code ErrorReason} that the client gets
      */
-    void objected(String reason);
+    void commandRejected(String reason);
 }

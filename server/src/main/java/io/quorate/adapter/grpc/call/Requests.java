@@ -25,7 +25,7 @@ public final class Requests {
 
     /** Throws the call's status if a reason is present. */
     public static void check(Optional<String> whyInvalid) {
-        if (whyInvalid.isPresent()) throw Failures.invalid(whyInvalid.get());
+        if (whyInvalid.isPresent()) throw GrpcErrors.invalid(whyInvalid.get());
     }
 
     public static Bytes bytes(ByteString bytes) {
@@ -36,9 +36,9 @@ public final class Requests {
     public static void checkRange(RangeRequest request) {
         check(Limits.whyInvalidBound(bytes(request.getStart())));
         check(Limits.whyInvalidBound(bytes(request.getEnd())));
-        if (request.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
+        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
         if (request.getContent() == RangeContent.UNRECOGNIZED) {
-            throw Failures.invalid("unknown range content " + request.getContentValue());
+            throw GrpcErrors.invalid("unknown range content " + request.getContentValue());
         }
     }
 }

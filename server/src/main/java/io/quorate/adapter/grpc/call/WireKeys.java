@@ -40,7 +40,7 @@ public final class WireKeys {
         return io.quorate.v1.Keyspace.newBuilder()
                 .setName(keyspace.name())
                 .setId(keyspace.id())
-                .setGroup(Headers.onWire(group))
+                .setGroup(ResponseHeaders.onWire(group))
                 .setCreatedRevision(keyspace.createdRevision())
                 .setReplication(
                         switch (keyspace.replication()) {

@@ -5,19 +5,18 @@ import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.peer.v1.DigestSum;
 import io.quorate.peer.v1.Health;
-import io.quorate.replica.ReplicaHealth;
+import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.digest.DigestMessage;
 
 import java.util.Optional;
 
 /**
- * Translates the members' digest and health reports. Another codec translates all
- * other messages.
+ * Translates the members' digest and health reports. Another codec translates all other messages.
  */
 public final class DigestCodec implements PeerCodec {
 
@@ -47,13 +46,13 @@ public final class DigestCodec implements PeerCodec {
 
     private static io.quorate.peer.v1.DigestMessage encode(DigestMessage message) {
         var wire = io.quorate.peer.v1.DigestMessage.newBuilder().setIndex(message.index());
-        return switch (message.said()) {
-            case Said.Comes comes -> wire.setComes(sum(comes)).build();
-            case Said.Damaged(Optional<Said.Comes> kept) -> {
+        return switch (message.claim()) {
+            case Result.Computed comes -> wire.setComes(sum(comes)).build();
+            case Result.Corrupt(Optional<Result.Computed> kept) -> {
                 kept.ifPresent(comes -> wire.setKept(sum(comes)));
                 yield wire.setDamaged(true).build();
             }
-            case Said.Silent _ -> throw new IllegalArgumentException("nobody says that");
+            case Result.Missing _ -> throw new IllegalArgumentException("nobody says that");
         };
     }
 
@@ -84,7 +83,7 @@ public final class DigestCodec implements PeerCodec {
         };
     }
 
-    private static DigestSum sum(Said.Comes comes) {
+    private static DigestSum sum(Result.Computed comes) {
         return DigestSum.newBuilder()
                 .setRevision(comes.revision())
                 .setDigest(Payloads.toWire(comes.digest().encode()))
@@ -97,29 +96,30 @@ public final class DigestCodec implements PeerCodec {
         if (!message.hasDigest()) return others.decode(message);
         if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
         var digest = message.getDigest();
-        return new DigestMessage(natural("index", digest.getIndex()), said(digest));
+        return new DigestMessage(nonNegative("index", digest.getIndex()), said(digest));
     }
 
-    private static Said said(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
+    private static Result said(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
         return switch (message.getSaidCase()) {
             case COMES -> comes(message.getComes());
             case DAMAGED ->
                     message.hasKept()
-                            ? new Said.Damaged(Optional.of(comes(message.getKept())))
-                            : new Said.Damaged();
+                            ? new Result.Corrupt(Optional.of(comes(message.getKept())))
+                            : new Result.Corrupt();
             case SAID_NOT_SET -> throw new MalformedMessage("a digest's message without a body");
         };
     }
 
-    private static Said.Comes comes(DigestSum sum) throws MalformedMessage {
+    private static Result.Computed comes(DigestSum sum) throws MalformedMessage {
         Bytes digest = Payloads.fromWire(sum.getDigest());
         if (digest.size() != Digest.BYTES) {
             throw new MalformedMessage("a digest of " + digest.size() + " bytes");
         }
-        return new Said.Comes(natural("revision", sum.getRevision()), Digest.decode(digest));
+        return new Result.Computed(
+                nonNegative("revision", sum.getRevision()), Digest.decode(digest));
     }
 
-    private static long natural(String name, long value) throws MalformedMessage {
+    private static long nonNegative(String name, long value) throws MalformedMessage {
         if (value >= 0) return value;
         throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
     }

@@ -4,12 +4,12 @@ import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.causal.RingChange;
-import io.quorate.core.dynamo.Letter;
+import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.peer.v1.RingPetition;
-import io.quorate.replica.node.Petition;
-import io.quorate.replica.quorum.LetterCodec;
+import io.quorate.replica.dynamo.RingEnvelopeCodec;
+import io.quorate.replica.node.RingChangeRequest;
 
 /** Translates the messages of rings. Another codec translates all other messages. */
 public final class DynamoCodec implements PeerCodec {
@@ -23,9 +23,12 @@ public final class DynamoCodec implements PeerCodec {
     @Override
     public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
         return switch (message) {
-            case Letter letter ->
-                    to(group).setLetter(Payloads.toWire(LetterCodec.encode(letter))).build();
-            case Petition petition -> to(group).setPetition(encode(petition.change())).build();
+            case RingEnvelope envelope ->
+                    to(group)
+                            .setLetter(Payloads.toWire(RingEnvelopeCodec.encode(envelope)))
+                            .build();
+            case RingChangeRequest petition ->
+                    to(group).setPetition(encode(petition.change())).build();
             default -> others.encode(group, message);
         };
     }
@@ -44,9 +47,9 @@ public final class DynamoCodec implements PeerCodec {
 
     @Override
     public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (message.hasPetition()) return new Petition(change(message.getPetition()));
+        if (message.hasPetition()) return new RingChangeRequest(change(message.getPetition()));
         if (!message.hasLetter()) return others.decode(message);
-        return LetterCodec.decode(Payloads.fromWire(message.getLetter()))
+        return RingEnvelopeCodec.decode(Payloads.fromWire(message.getLetter()))
                 .orElseThrow(() -> new MalformedMessage("a ring's letter that cannot be read"));
     }
 

@@ -30,13 +30,13 @@ final class PageWindow {
      * @param lastPageBytes of the same range; 0 for its first page
      * @param read gets a callback, which it must run once when it ends
      */
-    void enter(long lastPageBytes, Consumer<Runnable> read) {
+    void submit(long lastPageBytes, Consumer<Runnable> read) {
         waiting.add(new Waiting(lastPageBytes, read));
         admit();
     }
 
     /** A page of some range has come. */
-    void saw(long pageBytes) {
+    void onPage(long pageBytes) {
         latestPageBytes = pageBytes;
     }
 

@@ -1,10 +1,10 @@
 package io.quorate.adapter.grpc.dynamo;
 
-import io.quorate.adapter.grpc.call.KeyspaceFailures;
+import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Keyspace;
-import io.quorate.core.dynamo.RingStatus;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.node.Mailboxes;
 
@@ -30,6 +30,6 @@ public record ServedRing(
 
     /** Throws the call's status if a request names another keyspace. */
     void checkName(String name) {
-        if (!name.equals(keyspace.name())) throw KeyspaceFailures.noSuch(name);
+        if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
     }
 }

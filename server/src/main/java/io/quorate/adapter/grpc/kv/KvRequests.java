@@ -2,13 +2,13 @@ package io.quorate.adapter.grpc.kv;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ClientWrite;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.access.Write;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
-import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
@@ -18,7 +18,7 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -48,27 +48,31 @@ final class KvRequests {
         }
 
         /** Reads the current state. */
-        GetResponse read(KeyValueMachine state, int keyspace, Standing standing, Headers headers) {
-            var response = GetResponse.newBuilder().setHeader(level.header(headers, standing));
+        GetResponse read(
+                KeyValueMachine state,
+                int keyspace,
+                ReplicaPosition position,
+                ResponseHeaders headers) {
+            var response = GetResponse.newBuilder().setHeader(level.header(headers, position));
             state.get(keyspace, key)
                     .ifPresent(live -> response.setKv(WireKeys.keyValue(request.getKey(), live)));
             return response.build();
         }
     }
 
-    private final KeyspaceNames names;
-    private final Headers headers;
-    private final WriteResponses written;
+    private final KeyspaceResolver names;
+    private final ResponseHeaders headers;
+    private final WriteResponses writeResponses;
 
-    KvRequests(KeyspaceNames names, Headers headers) {
+    KvRequests(KeyspaceResolver names, ResponseHeaders headers) {
         this.names = names;
         this.headers = headers;
-        this.written = new WriteResponses(headers);
+        this.writeResponses = new WriteResponses(headers);
     }
 
-    Write<PutResponse> put(int keyspace, PutRequest request) {
+    ClientWrite<PutResponse> put(int keyspace, PutRequest request) {
         RequestContext context = request.getContext();
-        Optional<Token> session = headers.session(context);
+        Optional<SessionTokenState> session = headers.session(context);
         ByteString key = request.getKey();
         var command =
                 new Command.Put(
@@ -82,14 +86,14 @@ final class KvRequests {
                 command,
                 context,
                 Outcome.Put.class::isInstance,
-                (outcome, standing) -> written.put(key, outcome, standing, session));
+                (outcome, position) -> writeResponses.put(key, outcome, position, session));
     }
 
-    Write<DeleteResponse> delete(int keyspace, DeleteRequest request) {
+    ClientWrite<DeleteResponse> delete(int keyspace, DeleteRequest request) {
         RequestContext context = request.getContext();
-        Optional<Token> session = headers.session(context);
+        Optional<SessionTokenState> session = headers.session(context);
         if (request.hasRange() && !request.getKey().isEmpty()) {
-            throw Failures.invalid("the delete has both a key and a range");
+            throw GrpcErrors.invalid("the delete has both a key and a range");
         }
         Keys keys =
                 request.hasRange()
@@ -99,41 +103,43 @@ final class KvRequests {
                 new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
                 context,
                 Outcome.Deleted.class::isInstance,
-                (outcome, standing) -> written.delete(outcome, standing, session));
+                (outcome, position) -> writeResponses.delete(outcome, position, session));
     }
 
-    Write<TxnResponse> txn(int keyspace, TxnRequest request) {
+    ClientWrite<TxnResponse> txn(int keyspace, TxnRequest request) {
         RequestContext context = request.getContext();
-        Optional<Token> session = headers.session(context);
+        Optional<SessionTokenState> session = headers.session(context);
         return write(
                 TxnRequests.command(keyspace, request.getTxn()),
                 context,
-                outcome -> WriteResponses.fits(request.getTxn(), outcome),
-                (outcome, standing) -> written.txn(request.getTxn(), outcome, standing, session));
+                outcome -> WriteResponses.matches(request.getTxn(), outcome),
+                (outcome, position) ->
+                        writeResponses.txn(request.getTxn(), outcome, position, session));
     }
 
-    private <T> Write<T> write(
+    private <T> ClientWrite<T> write(
             Command.Change change,
             RequestContext context,
-            Predicate<Outcome> fits,
-            BiFunction<Outcome, Standing, T> response) {
+            Predicate<Outcome> matches,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
         if (context.hasQuorum()) {
-            throw Failures.invalid("R, W and contexts are only for quorum keyspaces");
+            throw GrpcErrors.invalid("R, W and contexts are only for quorum keyspaces");
         }
-        Command.Write asked = fenced(change, context);
-        Requests.check(Limits.whyInvalid(asked));
-        return new Write<>(numbered(asked, context), fits, response, headers::ofChange);
+        Command.Write requested = fenced(change, context);
+        Requests.check(Limits.whyInvalid(requested));
+        return new ClientWrite<>(
+                numbered(requested, context), matches, response, headers::ofChange);
     }
 
     /** The change with the request's fence, if it has one. */
     private Command.Write fenced(Command.Change change, RequestContext context) {
         if (!context.hasFence()) return change;
-        io.quorate.v1.Fence asked = context.getFence();
+        io.quorate.v1.Fence requested = context.getFence();
         var fence =
                 new Fence(
-                        names.ofFence(asked.getKeyspace()),
-                        Requests.bytes(asked.getKey()),
-                        asked.getCreateRevision());
+                        names.ofFence(requested.getKeyspace()),
+                        Requests.bytes(requested.getKey()),
+                        requested.getCreateRevision());
         return new Command.Fenced(fence, change);
     }
 
@@ -141,7 +147,7 @@ final class KvRequests {
     private static Command numbered(Command.Write change, RequestContext context) {
         boolean isNumbered = context.getClientId() != 0;
         if (!isNumbered && (context.getSequence() != 0 || context.getLowestUnanswered() != 0)) {
-            throw Failures.invalid("sequence and lowest_unanswered need a client_id");
+            throw GrpcErrors.invalid("sequence and lowest_unanswered need a client_id");
         }
         if (!isNumbered) return change;
         var once =

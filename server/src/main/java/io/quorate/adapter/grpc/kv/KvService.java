@@ -2,13 +2,13 @@ package io.quorate.adapter.grpc.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.access.Writes;
-import io.quorate.adapter.grpc.call.Asker;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -29,21 +29,21 @@ import io.quorate.v1.TxnResponse;
  */
 public final class KvService extends KvGrpc.KvImplBase {
 
-    private final KeyspaceNames names;
-    private final Writes writes;
-    private final Headers headers;
+    private final KeyspaceResolver names;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
     private final KvRequests requests;
-    private final Failures failures;
-    private final PastGets past;
+    private final GrpcErrors failures;
+    private final HistoricalGets historicalGets;
     private final RangeReads ranges;
     private final Pipelines pipelines;
 
     public KvService(
-            KeyspaceNames names,
-            Writes writes,
-            Headers headers,
-            Failures failures,
-            PastGets past,
+            KeyspaceResolver names,
+            WriteSubmitter writes,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            HistoricalGets historicalGets,
             RangeReads ranges,
             Pipelines pipelines) {
         this.names = names;
@@ -51,7 +51,7 @@ public final class KvService extends KvGrpc.KvImplBase {
         this.headers = headers;
         this.requests = new KvRequests(names, headers);
         this.failures = failures;
-        this.past = past;
+        this.historicalGets = historicalGets;
         this.ranges = ranges;
         this.pipelines = pipelines;
     }
@@ -82,29 +82,30 @@ public final class KvService extends KvGrpc.KvImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> responses) {
-        Answers.checked(responses, () -> get(requests.get(request), responses));
+        Responses.checked(responses, () -> get(requests.get(request), responses));
     }
 
     private void get(KvRequests.Get get, StreamObserver<GetResponse> responses) {
-        Asker asker = Asker.of(responses, failures);
+        FailureCallback caller = FailureCallback.of(responses, failures);
         switch (get.level()) {
-            case ReadLevel.Now _, ReadLevel.Session _, ReadLevel.Bounded _ ->
+            case ReadLevel.Current _, ReadLevel.Session _, ReadLevel.Bounded _ ->
                     names.read(
                             get.level()::read,
                             get.keyspace(),
-                            asker,
-                            (state, standing, keyspace) ->
-                                    Answers.send(
+                            caller,
+                            (state, position, keyspace) ->
+                                    Responses.send(
                                             responses,
-                                            get.read(state, keyspace, standing, headers)));
+                                            get.read(state, keyspace, position, headers)));
             case ReadLevel.AtRevision at ->
-                    past.begin(get, at, asker, response -> Answers.send(responses, response));
+                    historicalGets.begin(
+                            get, at, caller, response -> Responses.send(responses, response));
         }
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () -> ranges.begin(request, (ServerCallStreamObserver<RangeResponse>) responses));
     }

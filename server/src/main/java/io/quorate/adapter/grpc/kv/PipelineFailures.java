@@ -7,8 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.replica.Failure;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.replica.api.Failure;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
@@ -26,16 +26,16 @@ final class PipelineFailures {
      * a later attempt might do the operation, because later operations would then take effect
      * before it.
      */
-    static boolean isLast(Failure failure) {
+    static boolean endsStream(Failure failure) {
         return switch (failure) {
             case Failure.NotLeader _,
                     Failure.Overloaded _,
-                    Failure.OutOfTurn _,
+                    Failure.OutOfOrder _,
                     Failure.NoState _,
                     Failure.NotConfirmed _,
                     Failure.NoSpace _,
                     Failure.DiskStalled _,
-                    Failure.OfDigest _,
+                    Failure.DigestFailure _,
                     Failure.DiskLost _,
                     Failure.ShuttingDown _,
                     Failure.OutcomeUnknown _,
@@ -45,35 +45,35 @@ final class PipelineFailures {
                     Failure.Compacted _,
                     Failure.OtherEpoch _,
                     Failure.FutureFloor _,
-                    Failure.OfChange _ ->
+                    Failure.ChangeFailure _ ->
                     false;
         };
     }
 
     /** The same refusal with a reason that tells the client not to try again. */
-    static StatusRuntimeException forGood(StatusRuntimeException why) {
-        Status rpc = Failures.rpc(why);
-        ErrorDetail detail = Failures.detail(rpc);
+    static StatusRuntimeException nonRetryable(StatusRuntimeException why) {
+        Status rpc = GrpcErrors.rpc(why);
+        ErrorDetail detail = GrpcErrors.detail(rpc);
         if (detail.getReason() != ErrorReason.OVERLOADED) return why;
-        ErrorDetail.Builder invalid = Failures.notDone(ErrorReason.INVALID);
+        ErrorDetail.Builder invalid = GrpcErrors.notDone(ErrorReason.INVALID);
         Code code = io.grpc.Status.fromCodeValue(rpc.getCode()).getCode();
-        return Failures.status(code, rpc.getMessage(), invalid);
+        return GrpcErrors.status(code, rpc.getMessage(), invalid);
     }
 
     /** Converts a call's status to the failure of an operation. */
     static PipelineFailure of(StatusRuntimeException status) {
-        Status rpc = Failures.rpc(status);
+        Status rpc = GrpcErrors.rpc(status);
         return PipelineFailure.newBuilder()
-                .setDetail(Failures.detail(rpc))
+                .setDetail(GrpcErrors.detail(rpc))
                 .setMessage(rpc.getMessage())
                 .build();
     }
 
     /** The end of a stream after this failure. Operations without a result are not done. */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
-        Status rpc = Failures.rpc(last);
+        Status rpc = GrpcErrors.rpc(last);
         ErrorDetail notDone =
-                Failures.detail(rpc).toBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
+                GrpcErrors.detail(rpc).toBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
         Status end = rpc.toBuilder().clearDetails().addDetails(Any.pack(notDone)).build();
         return StatusProto.toStatusRuntimeException(end, new Metadata());
     }

@@ -1,45 +1,45 @@
 package io.quorate.adapter.grpc.kv;
 
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.call.KeyspaceFailures;
+import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PipelineResult;
 
 /**
- * A get on a stream. Its size is known only when it reads. If there is no memory for its response, it
- * reads later, when the state is at least as current.
+ * A get on a stream. Its size is known only when it reads. If there is no memory for its response,
+ * it reads later, when the state is at least as current.
  */
-final class PipelineGet extends PipelineStep implements ReadAnswer {
+final class PipelineGet extends PipelineStep implements ReadCallback {
 
-    private final KvRequests.Get asked;
+    private final KvRequests.Get request;
     private boolean isServed;
 
-    PipelineGet(PipelineStream stream, int requestBytes, KvRequests.Get asked) {
-        super(stream, requestBytes, Effect.READS, answerOf(asked.level()));
-        this.asked = asked;
+    PipelineGet(PipelineStream stream, int requestBytes, KvRequests.Get request) {
+        super(stream, requestBytes, Effect.READS, resultSizeOf(request.level()));
+        this.request = request;
     }
 
-    private static Answer answerOf(ReadLevel level) {
-        return mayBeHeld(level) ? Answer.SMALL : Answer.MAY_BE_LARGE;
+    private static ResultSize resultSizeOf(ReadLevel level) {
+        return mayBeHeld(level) ? ResultSize.SMALL : ResultSize.MAY_BE_LARGE;
     }
 
     /**
-     * Whether the get can wait for memory. A read at a past revision cannot, because it runs on the pool,
-     * which does not know the remaining budget. A read with bounded staleness cannot, because its
-     * staleness is measured when the replica serves it.
+     * Whether the get can wait for memory. A read at a past revision cannot, because it runs on the
+     * pool, which does not know the remaining budget. A read with bounded staleness cannot, because
+     * its staleness is measured when the replica serves it.
      */
     private static boolean mayBeHeld(ReadLevel level) {
         return switch (level) {
-            case ReadLevel.Now _, ReadLevel.Session _ -> true;
+            case ReadLevel.Current _, ReadLevel.Session _ -> true;
             case ReadLevel.AtRevision _, ReadLevel.Bounded _ -> false;
         };
     }
 
     boolean mayBeHeld() {
-        return mayBeHeld(asked.level());
+        return mayBeHeld(request.level());
     }
 
     /** Whether the condition of its consistency level is met. */
@@ -47,16 +47,16 @@ final class PipelineGet extends PipelineStep implements ReadAnswer {
         return isServed;
     }
 
-    KvRequests.Get asked() {
-        return asked;
+    KvRequests.Get request() {
+        return request;
     }
 
     @Override
     void begin() {
-        switch (asked.level()) {
-            case ReadLevel.Now _, ReadLevel.Session _, ReadLevel.Bounded _ ->
-                    stream().pipelines().post(asked.level(), this);
-            case ReadLevel.AtRevision at -> stream().pipelines().readPast(this, at);
+        switch (request.level()) {
+            case ReadLevel.Current _, ReadLevel.Session _, ReadLevel.Bounded _ ->
+                    stream().pipelines().post(request.level(), this);
+            case ReadLevel.AtRevision at -> stream().pipelines().readHistorical(this, at);
         }
     }
 
@@ -66,30 +66,30 @@ final class PipelineGet extends PipelineStep implements ReadAnswer {
     }
 
     @Override
-    public void serve(KeyValueMachine state, Standing standing) {
+    public void serve(KeyValueMachine state, ReplicaPosition position) {
         isServed = true;
-        stream().served(this, state, standing);
+        stream().served(this, state, position);
     }
 
-    void read(KeyValueMachine state, Standing standing) {
+    void read(KeyValueMachine state, ReplicaPosition position) {
         // The state includes everything that it had when the name was found. So a keyspace that is
         // missing now was deleted.
         stream()
                 .pipelines()
                 .names()
-                .find(asked.keyspace())
+                .find(request.keyspace())
                 .ifPresentOrElse(
                         keyspace ->
-                                answered(
-                                        asked.read(
+                                complete(
+                                        request.read(
                                                 state,
                                                 keyspace,
-                                                standing,
+                                                position,
                                                 stream().pipelines().headers())),
-                        () -> refused(KeyspaceFailures.noSuch(asked.keyspace())));
+                        () -> refused(KeyspaceErrors.notFound(request.keyspace())));
     }
 
-    void answered(GetResponse response) {
+    void complete(GetResponse response) {
         done(PipelineResult.newBuilder().setGet(response).build());
     }
 }

@@ -1,12 +1,12 @@
 package io.quorate.adapter.grpc.kv;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.replica.Failure;
+import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineResult;
 
 /** One operation of a stream, from its request to its result. On the loop. */
 abstract sealed class PipelineStep
-        permits PipelineWrite, PipelineGet, PipelineNaming, PipelineStep.Refused {
+        permits PipelineWrite, PipelineGet, PipelineLookup, PipelineStep.Refused {
 
     /** Its effect on the state, which determines the steps with which it may overlap. */
     enum Effect {
@@ -16,7 +16,7 @@ abstract sealed class PipelineStep
     }
 
     /** The size of its result. */
-    enum Answer {
+    enum ResultSize {
         SMALL,
         /** Up to some megabytes. The size is known only when the step is done. */
         MAY_BE_LARGE
@@ -25,17 +25,17 @@ abstract sealed class PipelineStep
     private final PipelineStream stream;
     private final int requestBytes;
     private final Effect effect;
-    private final Answer answer;
+    private final ResultSize resultSize;
     private final long arrivedNanos = System.nanoTime();
     private PipelineResult result = PipelineResult.getDefaultInstance();
     private boolean isDone;
-    private long place;
+    private long position;
 
-    PipelineStep(PipelineStream stream, int requestBytes, Effect effect, Answer answer) {
+    PipelineStep(PipelineStream stream, int requestBytes, Effect effect, ResultSize resultSize) {
         this.stream = stream;
         this.requestBytes = requestBytes;
         this.effect = effect;
-        this.answer = answer;
+        this.resultSize = resultSize;
     }
 
     /** Passes the operation to the replica. It may be done before this returns. */
@@ -50,12 +50,12 @@ abstract sealed class PipelineStep
     }
 
     /** Its position among the steps that its stream has begun. */
-    final long place() {
-        return place;
+    final long position() {
+        return position;
     }
 
-    final void takePlace(long itsPlace) {
-        place = itsPlace;
+    final void setPosition(long newPosition) {
+        position = newPosition;
     }
 
     /** When it arrived, by {@link System#nanoTime}. */
@@ -67,8 +67,8 @@ abstract sealed class PipelineStep
         return effect;
     }
 
-    final boolean mayAnswerMuch() {
-        return answer == Answer.MAY_BE_LARGE;
+    final boolean mayHaveLargeResult() {
+        return resultSize == ResultSize.MAY_BE_LARGE;
     }
 
     final boolean isDone() {
@@ -94,7 +94,7 @@ abstract sealed class PipelineStep
     /** The replica could not do the operation. */
     public final void failed(Failure failure) {
         StatusRuntimeException status = stream.pipelines().status(failure);
-        if (PipelineFailures.isLast(failure)) stream.endBehind(this, status);
+        if (PipelineFailures.endsStream(failure)) stream.endAfter(this, status);
         refused(status);
     }
 
@@ -108,7 +108,7 @@ abstract sealed class PipelineStep
         private final StatusRuntimeException why;
 
         private Refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
-            super(stream, bytes, Effect.NONE, Answer.SMALL);
+            super(stream, bytes, Effect.NONE, ResultSize.SMALL);
             this.why = why;
         }
 

@@ -3,11 +3,11 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.memory.Bounding;
-import io.quorate.adapter.grpc.memory.Metered;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
@@ -18,8 +18,8 @@ import java.util.Optional;
 /**
  * One stream of batches. It passes the operations to the replica in the order sent. A read waits
  * until the writes before it are done, and a write until the reads before it are done, so each
- * takes effect in order. All operations that are done in one turn are answered together after
- * the turn. On the loop.
+ * takes effect in order. All operations that are done in one turn are answered together after the
+ * turn. On the loop.
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
 
@@ -27,10 +27,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int BATCH_OPERATIONS_MAX = 1_024;
 
     /** The stream is not read while this many operations are pending. */
-    static final int UNANSWERED_OPERATIONS_MAX = 4_096;
+    static final int PENDING_OPERATIONS_MAX = 4_096;
 
     /** The stream is not read while this many bytes of requests are pending. */
-    static final int UNANSWERED_BYTES_MAX = 4 << 20;
+    static final int PENDING_BYTES_MAX = 4 << 20;
 
     /** Gets wait while the client has not read this many bytes of results. */
     private static final int RESULT_BYTES_MAX = 4 << 20;
@@ -48,7 +48,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final ArrayDeque<PipelineStep> waiting = new ArrayDeque<>();
 
     /** The operations that have begun and are not answered, in the order sent. */
-    private final ArrayDeque<PipelineStep> begun = new ArrayDeque<>();
+    private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
 
     /**
      * The gets that have begun and can wait for memory, in the order sent. They read in this order,
@@ -56,23 +56,23 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
-    private long places;
+    private long nextPosition;
 
     /** The position of the last operation that may be done. */
-    private long lastPlace = Long.MAX_VALUE;
+    private long lastPosition = Long.MAX_VALUE;
 
     private int reads;
     private int writes;
     private int large;
-    private int unansweredBytes;
+    private int pendingBytes;
     private long resultBytes;
     private long sentBytes;
-    private boolean isAsking;
+    private boolean isBatchRequested;
     private boolean isResuming;
     private boolean isFlushDue;
-    private boolean isWaitingForRoom;
+    private boolean isWaitingForCapacity;
     private boolean hasClientEnded;
-    private boolean isOver;
+    private boolean isClosed;
     private Optional<StatusRuntimeException> end = Optional.empty();
 
     PipelineStream(Pipelines pipelines, ServerCallStreamObserver<PipelineResponse> call) {
@@ -89,28 +89,28 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      *
      * @param received counts what the client sends
      */
-    void begin(Metered received) {
-        received.whenTooMuch(() -> endWith(pipelines.status(Bounding.TOO_MANY_REQUESTS)));
+    void begin(CallMeter received) {
+        received.onOverload(() -> endWith(pipelines.status(MemoryLimiter.TOO_MANY_REQUESTS)));
         call.disableAutoRequest();
-        call.setOnReadyHandler(this::goOn);
-        call.setOnCancelHandler(this::over);
-        ask();
+        call.setOnReadyHandler(this::proceed);
+        call.setOnCancelHandler(this::close);
+        requestBatch();
     }
 
     /** Ends a stream that never began. */
     void refuse(StatusRuntimeException why) {
-        isOver = true;
+        isClosed = true;
         call.onError(why);
     }
 
     @Override
     public void onNext(PipelineRequest batch) {
-        isAsking = false;
-        if (isOver || end.isPresent()) return;
+        isBatchRequested = false;
+        if (isClosed || end.isPresent()) return;
         int count = batch.getOperationsCount();
         if (count == 0 || count > BATCH_OPERATIONS_MAX) {
             endWith(
-                    Failures.invalid(
+                    GrpcErrors.invalid(
                             "a batch holds 1 to "
                                     + BATCH_OPERATIONS_MAX
                                     + " operations, not "
@@ -119,16 +119,16 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         }
         for (PipelineOperation operation : batch.getOperationsList()) {
             PipelineStep step = pipelines.step(this, operation);
-            unanswered(step.requestBytes());
+            addPendingBytes(step.requestBytes());
             waiting.add(step);
         }
-        goOn();
+        proceed();
     }
 
     /** The client is gone. gRPC also calls the handler for cancelled calls. */
     @Override
     public void onError(Throwable gone) {
-        over();
+        close();
     }
 
     @Override
@@ -138,31 +138,31 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /** Begins the operations that may begin, and continues to read if there is capacity. */
-    private void goOn() {
-        if (isOver) return;
+    private void proceed() {
+        if (isClosed) return;
         resume();
         while (end.isEmpty()
                 && !waiting.isEmpty()
-                && isNamed(waiting.peek())
+                && isResolved(waiting.peek())
                 && mayBegin(waiting.peek())) {
             begin(waiting.poll());
         }
-        ask();
+        requestBatch();
     }
 
     /** Whether the keyspace of the next operation is known. If not, this starts its lookup. */
-    private static boolean isNamed(PipelineStep next) {
-        if (!(next instanceof PipelineNaming naming)) return true;
-        naming.begin();
+    private static boolean isResolved(PipelineStep next) {
+        if (!(next instanceof PipelineLookup lookup)) return true;
+        lookup.begin();
         return false;
     }
 
     /** Replaces the next operation, now that its keyspace was found or not. */
-    void named(PipelineStep next) {
-        if (isOver || end.isPresent()) return;
+    void resolved(PipelineStep next) {
+        if (isClosed || end.isPresent()) return;
         waiting.poll();
         waiting.addFirst(next);
-        goOn();
+        proceed();
     }
 
     private boolean mayBegin(PipelineStep next) {
@@ -173,14 +173,15 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                     case NONE -> true;
                 };
         return hasItsTurn
-                && (!next.mayAnswerMuch() || (large < LARGE_MAX && held.isEmpty() && hasRoom()));
+                && (!next.mayHaveLargeResult()
+                        || (large < LARGE_MAX && held.isEmpty() && hasCapacity()));
     }
 
     private void begin(PipelineStep step) {
         count(step, 1);
-        begun.add(step);
+        started.add(step);
         if (step instanceof PipelineGet get && get.mayBeHeld()) held.add(get);
-        step.takePlace(places++);
+        step.setPosition(nextPosition++);
         step.begin();
     }
 
@@ -190,64 +191,65 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             case WRITES -> writes += change;
             case NONE -> {}
         }
-        if (step.mayAnswerMuch()) large += change;
+        if (step.mayHaveLargeResult()) large += change;
     }
 
-    private void ask() {
-        boolean hasRoomForMore =
-                begun.size() + waiting.size() < UNANSWERED_OPERATIONS_MAX
-                        && unansweredBytes < UNANSWERED_BYTES_MAX
+    private void requestBatch() {
+        boolean canAcceptMore =
+                started.size() + waiting.size() < PENDING_OPERATIONS_MAX
+                        && pendingBytes < PENDING_BYTES_MAX
                         && call.isReady();
-        if (isAsking || isOver || end.isPresent() || hasClientEnded || !hasRoomForMore) return;
-        isAsking = true;
+        if (isBatchRequested || isClosed || end.isPresent() || hasClientEnded || !canAcceptMore)
+            return;
+        isBatchRequested = true;
         call.request(1);
     }
 
     /** Whether there is memory for another result. */
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         if (call.isReady()) sentBytes = 0;
         if (sentBytes + resultBytes >= RESULT_BYTES_MAX) return false;
-        if (pipelines.memory().answers().hasRoom()) return true;
-        waitForRoom();
+        if (pipelines.memory().responses().hasCapacity()) return true;
+        waitForCapacity();
         return false;
     }
 
     /** Waits because the responses of other calls use up the response budget. */
-    private void waitForRoom() {
-        if (isWaitingForRoom) return;
-        isWaitingForRoom = true;
+    private void waitForCapacity() {
+        if (isWaitingForCapacity) return;
+        isWaitingForCapacity = true;
         pipelines
                 .memory()
-                .answers()
-                .whenRoom(
+                .responses()
+                .whenAvailable(
                         () -> {
-                            isWaitingForRoom = false;
-                            goOn();
+                            isWaitingForCapacity = false;
+                            proceed();
                         });
     }
 
-    private void unanswered(int change) {
-        unansweredBytes += change;
-        pipelines.memory().requests().take(change);
+    private void addPendingBytes(int change) {
+        pendingBytes += change;
+        pipelines.memory().requests().acquire(change);
     }
 
-    private void results(long change) {
+    private void addResultBytes(long change) {
         resultBytes += change;
-        pipelines.memory().answers().gathered(change);
+        pipelines.memory().responses().pending(change);
     }
 
     /**
      * A get may read now. Gets that already wait come first, because a later read must not show an
      * older state.
      */
-    void served(PipelineGet get, KeyValueMachine state, Standing standing) {
-        if (isOver) return;
+    void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
+        if (isClosed) return;
         if (!get.mayBeHeld()) {
-            get.read(state, standing);
+            get.read(state, position);
             return;
         }
         if (held.peek() == get) isResuming = false;
-        while (mayFirstRead()) held.peek().read(state, standing);
+        while (mayFirstRead()) held.peek().read(state, position);
     }
 
     private void resume() {
@@ -257,20 +259,20 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private boolean mayFirstRead() {
-        return !isResuming && !held.isEmpty() && held.peek().isServed() && hasRoom();
+        return !isResuming && !held.isEmpty() && held.peek().isServed() && hasCapacity();
     }
 
     /** A step has its result. */
     void done(PipelineStep step) {
-        if (isOver) {
-            if (isKeptBehindTheEnd(step))
-                pipelines.memory().requests().giveBack(step.requestBytes());
+        if (isClosed) {
+            if (holdsMemoryAfterClose(step))
+                pipelines.memory().requests().release(step.requestBytes());
             return;
         }
         if (held.peek() == step) isResuming = false;
         while (!held.isEmpty() && held.peek().isDone()) held.poll();
         count(step, -1);
-        results(step.result().getSerializedSize());
+        addResultBytes(step.result().getSerializedSize());
         flushLater();
     }
 
@@ -288,8 +290,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      * Ends the stream after an operation that was not done, because all later operations have to
      * come after it. Later writes may be on their way to the log, and none of them may reach it.
      */
-    void endBehind(PipelineStep last, StatusRuntimeException why) {
-        lastPlace = Math.min(lastPlace, last.place());
+    void endAfter(PipelineStep last, StatusRuntimeException why) {
+        lastPosition = Math.min(lastPosition, last.position());
         endWith(why);
     }
 
@@ -297,26 +299,26 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
      * Whether a write that has begun may still reach the log. None does after the stream has ended.
      */
     boolean mayBeDone(PipelineStep write) {
-        return !isOver && write.place() <= lastPlace;
+        return !isClosed && write.position() <= lastPosition;
     }
 
     private void flushLater() {
-        if (isFlushDue || isOver) return;
+        if (isFlushDue || isClosed) return;
         isFlushDue = true;
         pipelines.loop().execute(this::flush);
     }
 
     private void flush() {
         isFlushDue = false;
-        if (isOver) return;
+        if (isClosed) return;
         var response = PipelineResponse.newBuilder();
         long bytes = 0;
-        var answered = new Answered();
-        while (!begun.isEmpty() && begun.peek().isDone()) {
-            PipelineStep step = begun.poll();
-            unanswered(-step.requestBytes());
+        var metrics = new PipelineMetricsBatch();
+        while (!started.isEmpty() && started.peek().isDone()) {
+            PipelineStep step = started.poll();
+            addPendingBytes(-step.requestBytes());
             response.addResults(step.result());
-            answered.add(step);
+            metrics.add(step);
             bytes += step.result().getSerializedSize();
             if (bytes >= RESPONSE_BYTES) {
                 send(response.build(), bytes);
@@ -325,48 +327,48 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             }
         }
         if (response.getResultsCount() > 0) send(response.build(), bytes);
-        answered.tell(pipelines.calls());
-        goOn();
-        if (begun.isEmpty() && waiting.isEmpty()) endIfDue();
+        metrics.report(pipelines.calls());
+        proceed();
+        if (started.isEmpty() && waiting.isEmpty()) endIfDue();
     }
 
     private void send(PipelineResponse response, long bytes) {
         if (call.isReady()) sentBytes = 0;
-        results(-bytes);
+        addResultBytes(-bytes);
         sentBytes += bytes;
         call.onNext(response);
     }
 
     private void endIfDue() {
-        if (isOver) return;
+        if (isClosed) return;
         if (end.isPresent()) {
             call.onError(PipelineFailures.endingWith(end.get()));
-            over();
+            close();
         } else if (hasClientEnded) {
             call.onCompleted();
-            over();
+            close();
         }
     }
 
-    private void over() {
-        if (isOver) return;
-        isOver = true;
+    private void close() {
+        if (isClosed) return;
+        isClosed = true;
         waiting.clear();
         held.clear();
         int kept =
-                begun.stream()
-                        .filter(step -> !step.isDone() && isKeptBehindTheEnd(step))
+                started.stream()
+                        .filter(step -> !step.isDone() && holdsMemoryAfterClose(step))
                         .mapToInt(PipelineStep::requestBytes)
                         .sum();
-        unanswered(kept - unansweredBytes);
-        results(-resultBytes);
+        addPendingBytes(kept - pendingBytes);
+        addResultBytes(-resultBytes);
         pipelines.ended(this);
     }
 
     /**
      * Whether a step that has begun takes memory until it is done, although no client waits for it.
      */
-    private static boolean isKeptBehindTheEnd(PipelineStep step) {
+    private static boolean holdsMemoryAfterClose(PipelineStep step) {
         return step.effect() == PipelineStep.Effect.WRITES;
     }
 }

@@ -1,30 +1,30 @@
 package io.quorate.adapter.grpc.kv;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.adapter.grpc.access.Write;
-import io.quorate.core.command.Objection;
+import io.quorate.adapter.grpc.access.ClientWrite;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Failure;
-import io.quorate.replica.Standing;
-import io.quorate.replica.WriteAnswer;
+import io.quorate.core.command.Rejection;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
 import io.quorate.v1.PipelineResult;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** A put, a delete or a transaction of a stream. */
-final class PipelineWrite extends PipelineStep implements WriteAnswer {
+final class PipelineWrite extends PipelineStep implements WriteCallback {
 
-    private final Write<?> write;
-    private final BiFunction<Outcome, Standing, PipelineResult> response;
+    private final ClientWrite<?> write;
+    private final BiFunction<Outcome, ReplicaPosition, PipelineResult> response;
 
     PipelineWrite(
             PipelineStream stream,
             int requestBytes,
-            Answer answer,
-            Write<?> write,
-            BiFunction<Outcome, Standing, PipelineResult> response) {
-        super(stream, requestBytes, Effect.WRITES, answer);
+            ResultSize resultSize,
+            ClientWrite<?> write,
+            BiFunction<Outcome, ReplicaPosition, PipelineResult> response) {
+        super(stream, requestBytes, Effect.WRITES, resultSize);
         this.write = write;
         this.response = response;
     }
@@ -35,7 +35,7 @@ final class PipelineWrite extends PipelineStep implements WriteAnswer {
     }
 
     @Override
-    public boolean mayBeDone() {
+    public boolean mayPropose() {
         return stream().mayBeDone(this);
     }
 
@@ -43,16 +43,16 @@ final class PipelineWrite extends PipelineStep implements WriteAnswer {
     @Override
     public void leadershipEnded() {
         var elsewhere = new Failure.NotLeader(Optional.empty());
-        stream().endBehind(this, stream().pipelines().status(elsewhere));
+        stream().endAfter(this, stream().pipelines().status(elsewhere));
     }
 
     @Override
-    public void done(Outcome applied, Standing standing) {
-        Outcome outcome = write.judged(applied);
+    public void done(Outcome applied, ReplicaPosition position) {
+        Outcome outcome = write.validate(applied);
         if (outcome instanceof Outcome.Refused refused) {
-            refused(refused.objection(), standing);
+            refused(refused.rejection(), position);
         } else {
-            done(response.apply(outcome, standing));
+            done(response.apply(outcome, position));
         }
     }
 
@@ -61,14 +61,14 @@ final class PipelineWrite extends PipelineStep implements WriteAnswer {
      * client must not send it again, and gets a reason that says so. Only the writes of an ordered
      * client also wait for their turn in the log.
      */
-    private void refused(Objection objection, Standing standing) {
+    private void refused(Rejection objection, ReplicaPosition position) {
         StatusRuntimeException why =
-                write.refusal(objection, standing, stream().pipelines().calls());
-        if (objection instanceof Objection.SequenceSkipped) {
-            stream().endBehind(this, why);
+                write.refusal(objection, position, stream().pipelines().calls());
+        if (objection instanceof Rejection.SequenceSkipped) {
+            stream().endAfter(this, why);
             refused(why);
         } else {
-            refused(PipelineFailures.forGood(why));
+            refused(PipelineFailures.nonRetryable(why));
         }
     }
 }

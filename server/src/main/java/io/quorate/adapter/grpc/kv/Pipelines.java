@@ -3,23 +3,23 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.ClientWrite;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.access.Write;
-import io.quorate.adapter.grpc.call.Asker;
 import io.quorate.adapter.grpc.call.CallListener;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.memory.Metered;
-import io.quorate.core.Share;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.core.BudgetShare;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Failure;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
@@ -42,24 +42,24 @@ public final class Pipelines {
     static final int STREAMS_MAX = 1_024;
 
     private final Executor loop;
-    private final Arrivals arrivals;
-    private final KeyspaceNames names;
-    private final Headers headers;
-    private final Failures failures;
+    private final ReplicaMailbox arrivals;
+    private final KeyspaceResolver names;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
     private final KvRequests requests;
-    private final PastGets past;
+    private final HistoricalGets historicalGets;
     private final CallListener calls;
     private final CallMemory memory;
-    private final Share share;
+    private final BudgetShare share;
     private final Set<PipelineStream> streams = new LinkedHashSet<>();
 
     public Pipelines(
             Executor loop,
-            Arrivals arrivals,
-            KeyspaceNames names,
-            Headers headers,
-            Failures failures,
-            PastGets past,
+            ReplicaMailbox arrivals,
+            KeyspaceResolver names,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            HistoricalGets historicalGets,
             CallListener calls,
             CallMemory memory) {
         this.loop = loop;
@@ -68,20 +68,20 @@ public final class Pipelines {
         this.failures = failures;
         this.names = names;
         this.requests = new KvRequests(names, headers);
-        this.past = past;
+        this.historicalGets = historicalGets;
         this.calls = calls;
         this.memory = memory;
-        this.share = memory.streams().another();
+        this.share = memory.streams().newShare();
     }
 
     StreamObserver<PipelineRequest> open(ServerCallStreamObserver<PipelineResponse> call) {
         var stream = new PipelineStream(this, call);
-        if (streams.size() >= Math.min(STREAMS_MAX, share.room())) {
+        if (streams.size() >= Math.min(STREAMS_MAX, share.capacity())) {
             stream.refuse(failures.of(new Failure.Overloaded("streams")));
         } else {
             streams.add(stream);
             share.hold(streams.size());
-            stream.begin(Metered.ofCall());
+            stream.begin(CallMeter.ofCall());
         }
         return stream;
     }
@@ -110,11 +110,11 @@ public final class Pipelines {
         return loop;
     }
 
-    Headers headers() {
+    ResponseHeaders headers() {
         return headers;
     }
 
-    KeyspaceNames names() {
+    KeyspaceResolver names() {
         return names;
     }
 
@@ -122,17 +122,17 @@ public final class Pipelines {
         return failures.of(failure);
     }
 
-    void post(Command command, PipelineWrite answer) {
-        arrivals.post(new Arrival.Write(CommandCodec.encode(command), answer));
+    void post(Command command, PipelineWrite callback) {
+        arrivals.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
     }
 
-    void post(ReadLevel level, PipelineGet answer) {
-        arrivals.post(level.read(answer));
+    void post(ReadLevel level, PipelineGet callback) {
+        arrivals.post(level.read(callback));
     }
 
-    void readPast(PipelineGet get, ReadLevel.AtRevision level) {
-        var asker =
-                new Asker() {
+    void readHistorical(PipelineGet get, ReadLevel.AtRevision level) {
+        var caller =
+                new FailureCallback() {
                     @Override
                     public void failed(Failure why) {
                         loop.execute(() -> get.failed(why));
@@ -143,13 +143,16 @@ public final class Pipelines {
                         loop.execute(() -> get.refused(why));
                     }
                 };
-        past.begin(
-                get.asked(), level, asker, response -> loop.execute(() -> get.answered(response)));
+        historicalGets.begin(
+                get.request(),
+                level,
+                caller,
+                response -> loop.execute(() -> get.complete(response)));
     }
 
     /** Finds the keyspace of an operation in a state that is as current as the cluster's. */
-    void confirm(PipelineOperation operation, Asker asker, IntConsumer then) {
-        names.confirm(context(operation).getKeyspace(), asker, then);
+    void confirm(PipelineOperation operation, FailureCallback caller, IntConsumer then) {
+        names.confirm(context(operation).getKeyspace(), caller, then);
     }
 
     private static RequestContext context(PipelineOperation operation) {
@@ -167,12 +170,11 @@ public final class Pipelines {
         return names.ofWrite(context(operation))
                 .map(keyspace -> step(stream, operation, keyspace))
                 .orElseGet(
-                        () -> new PipelineNaming(stream, operation.getSerializedSize(), operation));
+                        () -> new PipelineLookup(stream, operation.getSerializedSize(), operation));
     }
 
     /**
-     * Makes the step of an operation in a keyspace. An invalid operation has its result
-     * at once.
+     * Makes the step of an operation in a keyspace. An invalid operation has its result at once.
      */
     PipelineStep step(PipelineStream stream, PipelineOperation operation, int keyspace) {
         int bytes = operation.getSerializedSize();
@@ -183,61 +185,61 @@ public final class Pipelines {
                                 stream,
                                 bytes,
                                 operation.getPut().getReturnPrevious()
-                                        ? PipelineStep.Answer.MAY_BE_LARGE
-                                        : PipelineStep.Answer.SMALL,
+                                        ? PipelineStep.ResultSize.MAY_BE_LARGE
+                                        : PipelineStep.ResultSize.SMALL,
                                 requests.put(keyspace, operation.getPut()),
                                 PipelineResult.Builder::setPut);
                 case DELETE ->
                         write(
                                 stream,
                                 bytes,
-                                answerOf(operation.getDelete()),
+                                resultSizeOf(operation.getDelete()),
                                 requests.delete(keyspace, operation.getDelete()),
                                 PipelineResult.Builder::setDelete);
                 case TXN ->
                         write(
                                 stream,
                                 bytes,
-                                answerOf(operation.getTxn()),
+                                resultSizeOf(operation.getTxn()),
                                 requests.txn(keyspace, operation.getTxn()),
                                 PipelineResult.Builder::setTxn);
                 case GET -> new PipelineGet(stream, bytes, requests.get(operation.getGet()));
                 case OPERATION_NOT_SET ->
-                        throw Failures.invalid("an operation of the batch is empty or unknown");
+                        throw GrpcErrors.invalid("an operation of the batch is empty or unknown");
             };
-        } catch (StatusRuntimeException objection) {
-            return PipelineStep.refused(stream, bytes, objection);
+        } catch (StatusRuntimeException invalid) {
+            return PipelineStep.refused(stream, bytes, invalid);
         }
     }
 
     private static <T> PipelineStep write(
             PipelineStream stream,
             int bytes,
-            PipelineStep.Answer size,
-            Write<T> write,
+            PipelineStep.ResultSize size,
+            ClientWrite<T> write,
             BiFunction<PipelineResult.Builder, T, PipelineResult.Builder> result) {
-        BiFunction<Outcome, Standing, PipelineResult> answered =
-                (outcome, standing) ->
+        BiFunction<Outcome, ReplicaPosition, PipelineResult> toResult =
+                (outcome, position) ->
                         result.apply(
                                         PipelineResult.newBuilder(),
-                                        write.response().apply(outcome, standing))
+                                        write.response().apply(outcome, position))
                                 .build();
-        return new PipelineWrite(stream, bytes, size, write, answered);
+        return new PipelineWrite(stream, bytes, size, write, toResult);
     }
 
-    private static PipelineStep.Answer answerOf(DeleteRequest delete) {
+    private static PipelineStep.ResultSize resultSizeOf(DeleteRequest delete) {
         return delete.getReturnPrevious()
-                ? PipelineStep.Answer.MAY_BE_LARGE
-                : PipelineStep.Answer.SMALL;
+                ? PipelineStep.ResultSize.MAY_BE_LARGE
+                : PipelineStep.ResultSize.SMALL;
     }
 
     /** The response to a transaction with only puts takes a few bytes for each. */
-    private static PipelineStep.Answer answerOf(TxnRequest request) {
+    private static PipelineStep.ResultSize resultSizeOf(TxnRequest request) {
         boolean putsAlone =
                 request.getTxn().getSuccessList().stream().allMatch(Pipelines::isPlainPut)
                         && request.getTxn().getFailureList().stream()
                                 .allMatch(Pipelines::isPlainPut);
-        return putsAlone ? PipelineStep.Answer.SMALL : PipelineStep.Answer.MAY_BE_LARGE;
+        return putsAlone ? PipelineStep.ResultSize.SMALL : PipelineStep.ResultSize.MAY_BE_LARGE;
     }
 
     private static boolean isPlainPut(io.quorate.v1.TxnOperation operation) {

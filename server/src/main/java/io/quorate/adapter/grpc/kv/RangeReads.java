@@ -3,13 +3,13 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.ViewReads;
-import io.quorate.adapter.grpc.call.Asker;
+import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Selection;
-import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.RangeCursor;
-import io.quorate.replica.Failure;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
+import io.quorate.replica.api.Failure;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
@@ -40,12 +40,12 @@ public final class RangeReads {
         Bytes end = Requests.bytes(request.getEnd());
         Requests.checkRange(request);
         Selection selection = RangeSelection.of(request, () -> !call.isCancelled());
-        var pages = new RangePages(call, start, selection, request.getContent(), reads);
-        var range = new Range(pages, end, selection, reads.asker(call));
+        var pages = new RangePager(call, start, selection, request.getContent(), reads);
+        var range = new Range(pages, end, selection, reads.failureCallback(call));
         reads.begin(
                 level,
                 request.getContext().getKeyspace(),
-                range.asker(),
+                range.caller(),
                 (header, view, keyspace) -> begin(range, header, view, keyspace));
     }
 
@@ -54,14 +54,14 @@ public final class RangeReads {
         if (range.isSorted() && sorts.incrementAndGet() > SORTS_MAX) {
             sorts.decrementAndGet();
             reads.close(view);
-            range.asker().failed(new Failure.Overloaded("sorted ranges"));
+            range.caller().failed(new Failure.Overloaded("sorted ranges"));
         } else {
-            range.pages().begin(new InView(range, header, view, keyspace));
+            range.pages().begin(new ViewSource(range, header, view, keyspace));
         }
     }
 
     /** The unchanging properties of a range that is being read. */
-    private record Range(RangePages pages, Bytes end, Selection selection, Asker asker) {
+    private record Range(RangePager pages, Bytes end, Selection selection, FailureCallback caller) {
 
         boolean isSorted() {
             return selection.order().isSorted();
@@ -69,16 +69,16 @@ public final class RangeReads {
     }
 
     /** A range in one view. */
-    private final class InView implements RangePages.Source {
+    private final class ViewSource implements RangePager.Source {
 
         private final Range range;
         private final ResponseHeader header;
         private final KeyValueView view;
         private final int keyspace;
         private boolean isClosed;
-        private boolean isAsked;
+        private boolean isReopening;
 
-        InView(Range range, ResponseHeader header, KeyValueView view, int keyspace) {
+        ViewSource(Range range, ResponseHeader header, KeyValueView view, int keyspace) {
             this.range = range;
             this.header = header;
             this.view = view;
@@ -110,13 +110,13 @@ public final class RangeReads {
         }
 
         @Override
-        public void again() {
-            if (isAsked) return;
-            isAsked = true;
-            reads.again(
+        public void reopen() {
+            if (isReopening) return;
+            isReopening = true;
+            reads.reopen(
                     keyspace,
                     header.getRevision(),
-                    range.asker(),
+                    range.caller(),
                     now -> begin(range, header, now, keyspace));
         }
     }

@@ -1,11 +1,11 @@
 package io.quorate.adapter.grpc.kv;
 
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.core.command.Selection;
 import io.quorate.core.command.Selection.Direction;
 import io.quorate.core.command.Selection.Filter;
-import io.quorate.core.command.Selection.Kept;
 import io.quorate.core.command.Selection.Order;
+import io.quorate.core.command.Selection.Retained;
 import io.quorate.core.command.Selection.SortBy;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeOrder;
@@ -21,14 +21,14 @@ final class RangeSelection {
 
     /** Throws the call's status if the request is invalid. */
     static Selection of(RangeRequest request, BooleanSupplier isWanted) {
-        if (request.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
+        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
         long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
         boolean isWhole = request.getContent() == RangeContent.RANGE_CONTENT_UNSPECIFIED;
         return new Selection(
                 filter(request),
                 order(request),
                 limit,
-                isWhole ? Kept.WHOLE : Kept.WITHOUT_VALUE,
+                isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE,
                 isWanted);
     }
 
@@ -49,19 +49,19 @@ final class RangeSelection {
                 bound(maxCreate, Long.MAX_VALUE));
     }
 
-    private static long bound(long asked, long none) {
-        if (asked < 0) throw Failures.invalid("a bound on revisions is over 2^63");
-        return asked == 0 ? none : asked;
+    private static long bound(long requested, long none) {
+        if (requested < 0) throw GrpcErrors.invalid("a bound on revisions is over 2^63");
+        return requested == 0 ? none : requested;
     }
 
     /** If keys are only counted, their order does not matter. */
     private static Order order(RangeRequest request) {
-        Order asked =
+        Order requested =
                 new Order(
                         by(request.getSort(), request.getSortValue()),
                         direction(request.getOrder(), request.getOrderValue()));
         boolean isCounted = request.getContent() == RangeContent.RANGE_CONTENT_COUNT;
-        return isCounted ? Order.NATURAL : asked;
+        return isCounted ? Order.NATURAL : requested;
     }
 
     /** Throws the call's status if this release does not know the sort. */
@@ -72,7 +72,7 @@ final class RangeSelection {
             case RANGE_SORT_BY_CREATE_REVISION -> SortBy.CREATE_REVISION;
             case RANGE_SORT_BY_MOD_REVISION -> SortBy.MOD_REVISION;
             case RANGE_SORT_BY_VALUE -> SortBy.VALUE;
-            case UNRECOGNIZED -> throw Failures.invalid("unknown sort " + number);
+            case UNRECOGNIZED -> throw GrpcErrors.invalid("unknown sort " + number);
         };
     }
 
@@ -81,7 +81,7 @@ final class RangeSelection {
         return switch (order) {
             case RANGE_ORDER_ASCENDING -> Direction.ASCENDING;
             case RANGE_ORDER_DESCENDING -> Direction.DESCENDING;
-            case UNRECOGNIZED -> throw Failures.invalid("unknown order " + number);
+            case UNRECOGNIZED -> throw GrpcErrors.invalid("unknown order " + number);
         };
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.adapter.grpc.kv;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Compare;
@@ -46,7 +46,7 @@ final class TxnRequests {
 
     private Command.Txn txn(Txn txn, int depth) {
         if (depth > Limits.TXN_DEPTH_MAX) {
-            throw Failures.invalid(
+            throw GrpcErrors.invalid(
                     "transactions are nested more than " + Limits.TXN_DEPTH_MAX + " deep");
         }
         List<Compare> compares = new ArrayList<>(txn.getComparesCount());
@@ -67,7 +67,8 @@ final class TxnRequests {
                         case READ -> read(operation.getRead());
                         case TXN -> txn(operation.getTxn(), depth + 1);
                         case OPERATION_NOT_SET ->
-                                throw Failures.invalid("an operation of the transaction is empty");
+                                throw GrpcErrors.invalid(
+                                        "an operation of the transaction is empty");
                     });
         }
         return all;
@@ -100,7 +101,7 @@ final class TxnRequests {
                     case RANGE -> range(keyspace, read.getRange());
                     case KEYS_NOT_SET -> throw namesNoKey("read");
                 };
-        if (read.getLimit() < 0) throw Failures.invalid("the limit is over 2^63");
+        if (read.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
         long limit = read.getLimit() == 0 ? Long.MAX_VALUE : read.getLimit();
         return new Query(
                 keys,
@@ -121,7 +122,7 @@ final class TxnRequests {
             case RANGE_CONTENT_UNSPECIFIED -> Query.Content.VALUES;
             case RANGE_CONTENT_KEYS -> Query.Content.KEYS;
             case RANGE_CONTENT_COUNT -> Query.Content.COUNT;
-            case UNRECOGNIZED -> throw Failures.invalid("unknown content " + number);
+            case UNRECOGNIZED -> throw GrpcErrors.invalid("unknown content " + number);
         };
     }
 
@@ -139,9 +140,9 @@ final class TxnRequests {
                     case LESS -> Relation.LESS;
                     case GREATER -> Relation.GREATER;
                     case RELATION_UNSPECIFIED ->
-                            throw Failures.invalid("a condition has no relation");
+                            throw GrpcErrors.invalid("a condition has no relation");
                     case UNRECOGNIZED ->
-                            throw Failures.invalid(
+                            throw GrpcErrors.invalid(
                                     "unknown relation " + compare.getRelationValue());
                 };
         Test test =
@@ -154,7 +155,7 @@ final class TxnRequests {
                     case MOD_REVISION ->
                             new Test.Number(Field.MOD_REVISION, relation, compare.getModRevision());
                     case LEASE -> new Test.Number(Field.LEASE, relation, compare.getLease());
-                    case OPERAND_NOT_SET -> throw Failures.invalid("a condition has no operand");
+                    case OPERAND_NOT_SET -> throw GrpcErrors.invalid("a condition has no operand");
                 };
         return new Compare(keys, test);
     }
@@ -173,6 +174,7 @@ final class TxnRequests {
     }
 
     private static RuntimeException namesNoKey(String what) {
-        return Failures.invalid("a " + what + " of the transaction has neither a key nor a range");
+        return GrpcErrors.invalid(
+                "a " + what + " of the transaction has neither a key nor a range");
     }
 }

@@ -2,14 +2,14 @@ package io.quorate.adapter.grpc.kv;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.call.Token;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.PutResponse;
@@ -28,74 +28,82 @@ import java.util.stream.IntStream;
 /** Translates the outcomes of commands to responses. */
 final class WriteResponses {
 
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    WriteResponses(Headers headers) {
+    WriteResponses(ResponseHeaders headers) {
         this.headers = headers;
     }
 
-    PutResponse put(ByteString key, Outcome outcome, Standing standing, Optional<Token> session) {
+    PutResponse put(
+            ByteString key,
+            Outcome outcome,
+            ReplicaPosition position,
+            Optional<SessionTokenState> session) {
         if (!(outcome instanceof Outcome.Put put)) throw unexpected("put", outcome);
         var response =
                 PutResponse.newBuilder()
-                        .setHeader(headers.ofWrite(standing, put.revision(), session));
+                        .setHeader(headers.ofWrite(position, put.revision(), session));
         put.previous().ifPresent(version -> response.setPrevious(WireKeys.keyValue(key, version)));
         return response.build();
     }
 
-    DeleteResponse delete(Outcome outcome, Standing standing, Optional<Token> session) {
+    DeleteResponse delete(
+            Outcome outcome, ReplicaPosition position, Optional<SessionTokenState> session) {
         if (!(outcome instanceof Outcome.Deleted deleted)) throw unexpected("delete", outcome);
         return DeleteResponse.newBuilder()
                 .setHeader(
                         deleted.count() > 0
-                                ? headers.ofWrite(standing, deleted.revision(), session)
-                                : headers.ofNoChange(standing, deleted.revision(), session))
+                                ? headers.ofWrite(position, deleted.revision(), session)
+                                : headers.ofNoChange(position, deleted.revision(), session))
                 .setDeleted(deleted.count())
                 .addAllPrevious(keyValues(deleted.previous()))
                 .build();
     }
 
     TxnResponse txn(
-            io.quorate.v1.Txn asked, Outcome outcome, Standing standing, Optional<Token> session) {
+            io.quorate.v1.Txn request,
+            Outcome outcome,
+            ReplicaPosition position,
+            Optional<SessionTokenState> session) {
         if (!(outcome instanceof Outcome.Txn txn)) throw unexpected("transaction", outcome);
         return TxnResponse.newBuilder()
-                .setHeader(headers.ofTxn(standing, txn.revision(), session))
-                .setResult(result(asked, txn))
+                .setHeader(headers.ofTxn(position, txn.revision(), session))
+                .setResult(result(request, txn))
                 .build();
     }
 
     /** Whether an outcome has a result of the right kind for each operation of its branch. */
-    static boolean fits(io.quorate.v1.Txn asked, Outcome outcome) {
+    static boolean matches(io.quorate.v1.Txn request, Outcome outcome) {
         if (!(outcome instanceof Outcome.Txn done)) return false;
-        var operations = branch(asked, done);
+        var operations = branch(request, done);
         return operations.size() == done.results().size()
                 && IntStream.range(0, operations.size())
-                        .allMatch(i -> fits(operations.get(i), done.results().get(i)));
+                        .allMatch(i -> matches(operations.get(i), done.results().get(i)));
     }
 
-    private static boolean fits(TxnOperation asked, Outcome result) {
-        return switch (asked.getOperationCase()) {
+    private static boolean matches(TxnOperation request, Outcome result) {
+        return switch (request.getOperationCase()) {
             case PUT -> result instanceof Outcome.Put;
             case DELETE -> result instanceof Outcome.Deleted;
             case READ -> result instanceof Outcome.Read;
-            case TXN -> fits(asked.getTxn(), result);
+            case TXN -> matches(request.getTxn(), result);
             case OPERATION_NOT_SET -> false;
         };
     }
 
-    private static List<TxnOperation> branch(io.quorate.v1.Txn asked, Outcome.Txn done) {
+    private static List<TxnOperation> branch(io.quorate.v1.Txn request, Outcome.Txn done) {
         return done.branch() == Outcome.Branch.SUCCESS
-                ? asked.getSuccessList()
-                : asked.getFailureList();
+                ? request.getSuccessList()
+                : request.getFailureList();
     }
 
     /**
      * Walks through the request beside its outcome, because a put's previous version does not
      * contain its key.
      */
-    private static TxnResult result(io.quorate.v1.Txn asked, Outcome.Txn done) {
+    private static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;
-        var operations = branch(asked, done);
+        var operations = branch(request, done);
         var result = TxnResult.newBuilder().setSucceeded(succeeded);
         for (int i = 0; i < operations.size(); i++) {
             var operation = operations.get(i);

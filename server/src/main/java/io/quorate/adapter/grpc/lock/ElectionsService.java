@@ -4,11 +4,11 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.WireKeys;
-import io.quorate.adapter.grpc.transport.Answers;
 import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Outcome;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ElectionsGrpc;
@@ -26,46 +26,46 @@ import java.util.Optional;
 /** Serves leader elections, which are locks whose holders publish a value. */
 public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
-    private final Locking locking;
+    private final LockContext context;
 
-    public ElectionsService(Locking locking) {
-        this.locking = locking;
+    public ElectionsService(LockContext context) {
+        this.context = context;
     }
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> responses) {
-        Answers.checked(responses, () -> begin(request, responses));
+        Responses.checked(responses, () -> begin(request, responses));
     }
 
     private void begin(CampaignRequest request, StreamObserver<CampaignResponse> responses) {
-        var asked =
-                new Queueing.Asked(
+        var waitRequest =
+                new LockWaiter.WaitRequest(
                         LockQueue.of(request.getName()),
                         request.getContext().getKeyspace(),
                         request.getLease(),
                         Optional.of(Requests.bytes(request.getValue())),
                         request.getCreateRevision(),
                         request.getWaitMs());
-        asked.check();
-        Queueing.Response<CampaignResponse> response =
+        waitRequest.check();
+        LockWaiter.ResponseFactory<CampaignResponse> response =
                 (header, place, isFirst) ->
                         CampaignResponse.newBuilder()
                                 .setHeader(header)
                                 .setFence(place)
                                 .setElected(isFirst)
                                 .build();
-        new Queueing<>(asked, responses, response, locking).begin();
+        new LockWaiter<>(waitRequest, responses, response, context).begin();
     }
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
         Fence place = request.getFence();
-        locking.names()
+        context.names()
                 .resolve(
                         place.getKeyspace(),
                         responses,
                         keyspace ->
-                                locking.writes()
+                                context.writes()
                                         .command(
                                                 LockCommands.proclaim(
                                                         keyspace,
@@ -75,15 +75,15 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
                                                 this::proclaimed));
     }
 
-    private ProclaimResponse proclaimed(Outcome outcome, Standing standing) {
+    private ProclaimResponse proclaimed(Outcome outcome, ReplicaPosition position) {
         ResponseHeader header =
-                locking.headers().ofChange(standing, LockCommands.revision(outcome));
+                context.headers().ofChange(position, LockCommands.revision(outcome));
         return ProclaimResponse.newBuilder().setHeader(header).build();
     }
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> responses) {
-        locking.leave(
+        context.dequeue(
                 request.getFence(),
                 responses,
                 (header, isResigned) ->
@@ -95,19 +95,19 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
-        locking.names()
+        context.names()
                 .resolve(
                         request.getContext().getKeyspace(),
                         responses,
                         keyspace -> {
                             LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
-                            locking.reads()
-                                    .look(
+                            context.reads()
+                                    .query(
                                             keyspace,
                                             responses,
                                             queue::first,
                                             (header, first) ->
-                                                    Answers.send(
+                                                    Responses.send(
                                                             responses, response(header, first)));
                         });
     }
@@ -121,13 +121,13 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
-        Answers.checked(
+        Responses.checked(
                 responses,
                 () ->
-                        new Observing(
+                        new ElectionObserver(
                                         LockQueue.of(request.getName()),
                                         (ServerCallStreamObserver<LeaderResponse>) responses,
-                                        locking)
+                                        context)
                                 .begin(request.getContext().getKeyspace()));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc.lock;
 
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
@@ -32,7 +32,7 @@ final class LockCommands {
      * @param value the value of the place's key. If empty, a new key gets an empty value, and an
      *     existing key keeps its value
      */
-    static Command enter(LockQueue queue, long lease, Optional<Bytes> value) {
+    static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
         Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
         var put =
                 new Command.Put(
@@ -43,26 +43,26 @@ final class LockCommands {
                         Previous.LEFT_OUT);
         var read = new Query(key, 1, Query.Content.KEYS);
         List<Operation> again =
-                value.isEmpty() ? List.of(read) : List.of(unlessItHolds(key, put), read);
+                value.isEmpty() ? List.of(read) : List.of(putIfChanged(key, put), read);
         return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
     }
 
     /** Puts the value unless the key already has it or is no place. */
-    private static Operation unlessItHolds(Keys.One key, Command.Put put) {
+    private static Operation putIfChanged(Keys.One key, Command.Put put) {
         var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
         var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
         return new Command.Txn(List.of(attached(key, put.lease())), List.of(unlessSo), List.of());
     }
 
     /**
-     * The create revision of the place that {@link #enter} took or found; empty if another key has
-     * its name.
+     * The create revision of the place that {@link #enqueue} took or found; empty if another key
+     * has its name.
      */
-    static OptionalLong entered(Outcome outcome) {
+    static OptionalLong enqueued(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn
                 && txn.results().getLast() instanceof Outcome.Read read) {
             KeyVersion live = read.found().getFirst();
-            return LockQueue.isStillPlace(live.key(), live.version())
+            return LockQueue.isStillEntry(live.key(), live.version())
                     ? OptionalLong.of(live.version().createRevision())
                     : OptionalLong.empty();
         }
@@ -73,8 +73,8 @@ final class LockCommands {
      * Gives up a place if it still exists. Throws the call's status if the fence cannot name a
      * place.
      */
-    static Command leave(int keyspace, io.quorate.v1.Fence asked) {
-        Fence place = fence(keyspace, asked);
+    static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
+        Fence place = fence(keyspace, wireFence);
         var key = new Keys.One(place.keyspace(), place.key());
         var delete = new Command.Delete(key, Previous.LEFT_OUT);
         long lease = LockQueue.lease(place.key()).orElse(NO_LEASE);
@@ -84,8 +84,8 @@ final class LockCommands {
                 List.of());
     }
 
-    /** Whether {@link #leave} found the place. */
-    static boolean left(Outcome outcome) {
+    /** Whether {@link #dequeue} found the place. */
+    static boolean dequeued(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn) return txn.branch() == Outcome.Branch.SUCCESS;
         throw new InvariantViolation("a place in a queue went as " + outcome);
     }
@@ -100,22 +100,25 @@ final class LockCommands {
     }
 
     /** Changes the value of a place. Throws the call's status if the fence cannot name a place. */
-    static Command proclaim(int keyspace, io.quorate.v1.Fence asked, Bytes value) {
-        Fence place = fence(keyspace, asked);
+    static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
+        Fence place = fence(keyspace, wireFence);
         long lease =
                 LockQueue.lease(place.key())
                         .orElseThrow(
-                                () -> Failures.invalid("the fence's key belongs to no candidate"));
+                                () ->
+                                        GrpcErrors.invalid(
+                                                "the fence's key belongs to no candidate"));
         return new Command.Fenced(
                 place,
                 new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT));
     }
 
-    private static Fence fence(int keyspace, io.quorate.v1.Fence asked) {
-        if (asked.getCreateRevision() < 1) {
-            throw Failures.invalid("a fence's revision is 1 to 2^63 - 1");
+    private static Fence fence(int keyspace, io.quorate.v1.Fence wireFence) {
+        if (wireFence.getCreateRevision() < 1) {
+            throw GrpcErrors.invalid("a fence's revision is 1 to 2^63 - 1");
         }
-        return new Fence(keyspace, Requests.bytes(asked.getKey()), asked.getCreateRevision());
+        return new Fence(
+                keyspace, Requests.bytes(wireFence.getKey()), wireFence.getCreateRevision());
     }
 
     private static Compare created(Keys.One key, long revision) {

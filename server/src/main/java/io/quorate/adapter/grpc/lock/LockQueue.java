@@ -2,17 +2,17 @@ package io.quorate.adapter.grpc.lock;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Version;
-import io.quorate.core.state.KeySpan;
-import io.quorate.core.state.KeyValueView;
-import io.quorate.core.state.Page;
-import io.quorate.core.state.RangeCursor;
+import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -55,7 +55,7 @@ record LockQueue(int keyspace, Bytes name) {
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
-            throw Failures.invalid(
+            throw GrpcErrors.invalid(
                     "the name of a lock or an election has 1 to " + NAME_BYTES_MAX + " bytes");
         }
         return new LockQueue(Keyspaces.DEFAULT, Requests.bytes(name));
@@ -110,7 +110,7 @@ record LockQueue(int keyspace, Bytes name) {
         return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 
-    private boolean isPlace(KeyVersion live) {
+    private boolean isEntry(KeyVersion live) {
         OptionalLong lease = lease(live.key());
         return lease.isPresent()
                 && live.version().lease() == lease.getAsLong()
@@ -118,7 +118,7 @@ record LockQueue(int keyspace, Bytes name) {
     }
 
     /** Whether a key that was a place is still one with this version. */
-    static boolean isStillPlace(Bytes key, Version live) {
+    static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }
 
@@ -127,7 +127,7 @@ record LockQueue(int keyspace, Bytes name) {
         boolean isThere =
                 view.get(keyspace, key)
                         .filter(live -> live.createRevision() == createRevision)
-                        .filter(live -> isStillPlace(key, live))
+                        .filter(live -> isStillEntry(key, live))
                         .isPresent();
         if (!isThere) return new Rank.Gone();
         return last(view, createRevision)
@@ -160,9 +160,9 @@ record LockQueue(int keyspace, Bytes name) {
         try (RangeCursor cursor = view.range(keyspace, start(), end())) {
             boolean isLast = false;
             while (!isLast) {
-                Page page = cursor.next(PAGE_KEYS, PAGE_BYTES);
+                KeyPage page = cursor.next(PAGE_KEYS, PAGE_BYTES);
                 for (KeyVersion live : page.versions()) {
-                    if (!isPlace(live) || !wanted.test(live)) continue;
+                    if (!isEntry(live) || !wanted.test(live)) continue;
                     boolean isBetter =
                             best.isEmpty()
                                     || preference.isBetter(created(live), created(best.get()));

@@ -1,7 +1,7 @@
 package io.quorate.adapter.grpc.lock;
 
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
@@ -13,40 +13,40 @@ import java.util.Optional;
 /** Serves distributed locks, which clients get in the order of their requests. */
 public final class LocksService extends LocksGrpc.LocksImplBase {
 
-    private final Locking locking;
+    private final LockContext context;
 
-    public LocksService(Locking locking) {
-        this.locking = locking;
+    public LocksService(LockContext context) {
+        this.context = context;
     }
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> responses) {
-        Answers.checked(responses, () -> begin(request, responses));
+        Responses.checked(responses, () -> begin(request, responses));
     }
 
     private void begin(LockRequest request, StreamObserver<LockResponse> responses) {
-        var asked =
-                new Queueing.Asked(
+        var waitRequest =
+                new LockWaiter.WaitRequest(
                         LockQueue.of(request.getName()),
                         request.getContext().getKeyspace(),
                         request.getLease(),
                         Optional.empty(),
                         request.getCreateRevision(),
                         request.getWaitMs());
-        asked.check();
-        Queueing.Response<LockResponse> response =
+        waitRequest.check();
+        LockWaiter.ResponseFactory<LockResponse> response =
                 (header, place, isFirst) ->
                         LockResponse.newBuilder()
                                 .setHeader(header)
                                 .setFence(place)
                                 .setHeld(isFirst)
                                 .build();
-        new Queueing<>(asked, responses, response, locking).begin();
+        new LockWaiter<>(waitRequest, responses, response, context).begin();
     }
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> responses) {
-        locking.leave(
+        context.dequeue(
                 request.getFence(),
                 responses,
                 (header, isReleased) ->

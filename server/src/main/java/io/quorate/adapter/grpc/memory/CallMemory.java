@@ -2,7 +2,7 @@ package io.quorate.adapter.grpc.memory;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
-import io.quorate.core.Share;
+import io.quorate.core.BudgetShare;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -21,26 +21,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 public record CallMemory(
         AtomicInteger calls,
         int callsMax,
-        Share streams,
+        BudgetShare streams,
         OpenReads reads,
-        RequestBytes requests,
-        AnswerRoom answers,
+        RequestBudget requests,
+        ResponseBudget responses,
         PooledByteBufAllocator buffers) {
 
     /**
      * Requests may take this part of the heap. Each is in memory twice, as it arrived and as the
      * replicated command. The log, its followers and watches hold more.
      */
-    private static final int PARTS_OF_HEAP = 8;
+    private static final int HEAP_DIVISOR = 8;
 
     /** There may be one open call for this many bytes of the heap. */
-    private static final int BYTES_A_CALL = 8 << 10;
+    private static final int BYTES_PER_CALL = 8 << 10;
 
     /**
-     * Buffers may take this part of the memory outside the heap before responses have to wait. Twice
-     * as much may be allocated for them, because a chunk is freed only when all of it is unused.
+     * Buffers may take this part of the memory outside the heap before responses have to wait.
+     * Twice as much may be allocated for them, because a chunk is freed only when all of it is
+     * unused.
      */
-    private static final double PART_OF_DIRECT = 0.375;
+    private static final double DIRECT_FRACTION = 0.375;
 
     /** The limit on streams of batches. A client opens one for each group that it uses. */
     private static final int STREAMS_MAX = 4_096;
@@ -52,7 +53,7 @@ public record CallMemory(
      * Buffers come from chunks of 4 MiB. This is the power of two by which a chunk is larger than a
      * page.
      */
-    private static final int PIECE_ORDER = 9;
+    private static final int CHUNK_ORDER = 9;
 
     private static final int PAGE_BYTES = 8 << 10;
 
@@ -70,12 +71,12 @@ public record CallMemory(
 
     /** The share of a heap that requests may take. */
     public static long requestBytesMax(long heapBytes) {
-        return Math.max(BYTES_MIN, heapBytes / PARTS_OF_HEAP);
+        return Math.max(BYTES_MIN, heapBytes / HEAP_DIVISOR);
     }
 
     /** The share of the memory outside the heap that buffers may take before responses wait. */
     public static long bufferBytesMax(long directBytes) {
-        return Math.max(BYTES_MIN, (long) (directBytes * PART_OF_DIRECT));
+        return Math.max(BYTES_MIN, (long) (directBytes * DIRECT_FRACTION));
     }
 
     public static CallMemory of(long requestBytesMax, long bufferBytesMax) {
@@ -85,17 +86,20 @@ public record CallMemory(
                         1,
                         1,
                         PAGE_BYTES,
-                        PIECE_ORDER,
+                        CHUNK_ORDER,
                         PooledByteBufAllocator.defaultSmallCacheSize(),
                         PooledByteBufAllocator.defaultNormalCacheSize(),
                         true);
         return new CallMemory(
                 new AtomicInteger(),
-                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / BYTES_A_CALL),
-                Share.of(STREAMS_MAX),
+                (int)
+                        Math.min(
+                                Integer.MAX_VALUE,
+                                Runtime.getRuntime().maxMemory() / BYTES_PER_CALL),
+                BudgetShare.of(STREAMS_MAX),
                 new OpenReads(),
-                new RequestBytes(requestBytesMax),
-                new AnswerRoom(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
+                new RequestBudget(requestBytesMax),
+                new ResponseBudget(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
                 buffers);
     }
 }

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.quorate.adapter.grpc.transport.Connections;
+import io.quorate.adapter.grpc.transport.ConnectionTracker;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
 /** A call as HTTP/2 sees it, with the buffers that gRPC does not show. On the loop. */
 record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Http2Stream stream) {
 
-    static List<OpenStream> allOf(Connections connections) {
+    static List<OpenStream> allOf(ConnectionTracker connections) {
         List<OpenStream> all = new ArrayList<>();
         for (Channel connection : connections.open()) {
             var http = connection.pipeline().get(Http2ConnectionHandler.class);
@@ -45,7 +45,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
     }
 
     /** Whether responses wait until the client accepts them. */
-    boolean hasAnswers() {
+    boolean hasPendingResponses() {
         return http.connection().remote().flowController().hasFlowControlled(stream);
     }
 
@@ -55,15 +55,15 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
     }
 
     /** The bytes that the client has sent and the service has not asked for yet. */
-    int earlyBytes() {
+    int unconsumedBytes() {
         return http.connection().local().flowController().unconsumedBytes(stream);
     }
 
     /**
-     * Resets the stream. The service sees it as cancelled, and the client learns that it has asked for
-     * too much.
+     * Resets the stream. The service sees it as cancelled, and the client learns that it has asked
+     * for too much.
      */
-    void end() {
+    void reset() {
         long code = Http2Error.ENHANCE_YOUR_CALM.code();
         try {
             http.decoder().frameListener().onRstStreamRead(context, stream.id(), code);

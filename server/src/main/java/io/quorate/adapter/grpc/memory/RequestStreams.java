@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.netty.channel.Channel;
-import io.quorate.adapter.grpc.transport.Connections;
+import io.quorate.adapter.grpc.transport.ConnectionTracker;
 
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +19,10 @@ import java.util.Optional;
  */
 public final class RequestStreams implements ServerInterceptor {
 
-    private final List<Connections> ports;
-    private final Map<OpenStream, Requests<?>> open = new HashMap<>();
+    private final List<ConnectionTracker> ports;
+    private final Map<OpenStream, StreamListener<?>> open = new HashMap<>();
 
-    public RequestStreams(List<Connections> ports) {
+    public RequestStreams(List<ConnectionTracker> ports) {
         this.ports = List.copyOf(ports);
     }
 
@@ -37,7 +37,7 @@ public final class RequestStreams implements ServerInterceptor {
                 ports.stream().flatMap(port -> port.of(call).stream()).findAny();
         if (connection.isEmpty()) return next.startCall(call, headers);
         OpenStream stream = OpenStream.newestOf(connection.get());
-        var requests = new Requests<>(next.startCall(call, headers), call, stream);
+        var requests = new StreamListener<>(next.startCall(call, headers), call, stream);
         open.put(stream, requests);
         return requests;
     }
@@ -47,24 +47,26 @@ public final class RequestStreams implements ServerInterceptor {
      * it has begun, so the client learns every outcome. Other calls are left alone.
      */
     void refuseRest(OpenStream stream) {
-        Requests<?> requests = open.get(stream);
+        StreamListener<?> requests = open.get(stream);
         if (requests != null) requests.refuseRest();
     }
 
-    /** The bytes received of a refused stream's next request. gRPC keeps it until it is complete. */
+    /**
+     * The bytes received of a refused stream's next request. gRPC keeps it until it is complete.
+     */
     long refusedBytes(OpenStream stream) {
-        Requests<?> requests = open.get(stream);
-        return requests != null && requests.metered.isTooMuch() ? requests.metered.held() : 0;
+        StreamListener<?> requests = open.get(stream);
+        return requests != null && requests.meter.isOverloaded() ? requests.meter.held() : 0;
     }
 
-    private final class Requests<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
         private final ServerCall<Q, ?> call;
         private final OpenStream stream;
-        private final Metered metered = Metered.ofCall();
+        private final CallMeter meter = CallMeter.ofCall();
         private boolean isRefused;
 
-        Requests(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, OpenStream stream) {
+        StreamListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, OpenStream stream) {
             super(listener);
             this.call = call;
             this.stream = stream;
@@ -73,13 +75,13 @@ public final class RequestStreams implements ServerInterceptor {
         void refuseRest() {
             if (isRefused) return;
             isRefused = true;
-            metered.refuseNow();
+            meter.refuseNow();
             call.request(Integer.MAX_VALUE);
         }
 
         @Override
         public void onMessage(Q request) {
-            if (isRefused) metered.release();
+            if (isRefused) meter.release();
             else super.onMessage(request);
         }
 

@@ -1,5 +1,6 @@
 /**
- * Overload protection: the limits on the memory that requests and responses take. It must not know how a call is served.
+ * Overload protection: the limits on the memory that requests and responses take. It must not know
+ * how a call is served.
  *
  * <p>Start reading at {@link io.quorate.adapter.grpc.memory.CallMemory}.
  */

@@ -7,23 +7,23 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.paxos.PaxosMessage;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
-import io.quorate.core.paxos.PaxosMessage.Poll;
-import io.quorate.core.paxos.PaxosMessage.PollReply;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.ReadIndex;
-import io.quorate.core.paxos.PaxosMessage.ReadIndexReply;
-import io.quorate.core.paxos.PaxosMessage.Refused;
-import io.quorate.core.paxos.PaxosMessage.Removed;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
-import io.quorate.core.paxos.PaxosMessage.Values;
-import io.quorate.core.paxos.PaxosMessage.Want;
-import io.quorate.core.paxos.Run;
-import io.quorate.core.paxos.Span;
-import io.quorate.core.paxos.Vote;
+import io.quorate.core.paxos.message.PaxosMessage;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndex;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndexReply;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.message.PaxosMessage.Removed;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.VoteRun;
+import io.quorate.core.paxos.synod.Vote;
 import io.quorate.peer.v1.LogEntry;
 import io.quorate.peer.v1.PaxosAccept;
 import io.quorate.peer.v1.PaxosAccepted;
@@ -42,7 +42,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Translates the messages of Paxos. It refuses malformed messages, and the engine checks the numbers.
+ * Translates the messages of Paxos. It refuses malformed messages, and the engine checks the
+ * numbers.
  */
 public final class PaxosCodec implements PeerCodec {
 
@@ -85,10 +86,10 @@ public final class PaxosCodec implements PeerCodec {
                             PaxosPrepare.newBuilder()
                                     .setRound(it.round())
                                     .setFrom(it.from())
-                                    .setInherits(it.inherits()));
+                                    .setInherits(it.transferRound()));
             case Promise it -> {
                 var body = PaxosPromise.newBuilder().setRound(it.round()).setFrom(it.from());
-                for (Run run : it.runs()) body.addRuns(toWire(run));
+                for (VoteRun run : it.runs()) body.addRuns(toWire(run));
                 yield wire.setPromise(body.setLearned(it.learned()).setMore(it.hasMore()));
             }
             case Accept it ->
@@ -99,13 +100,13 @@ public final class PaxosCodec implements PeerCodec {
                                     .setLearned(it.learned())
                                     .setOpening(it.opening())
                                     .setReadRound(it.readRound())
-                                    .setKeptByAll(it.keptByAll()));
+                                    .setKeptByAll(it.durableOnAll()));
             case Accepted it -> {
                 var body = PaxosAccepted.newBuilder().setRound(it.round());
-                for (Span span : it.slots()) body.addSlots(toWire(span));
+                for (SlotRange range : it.slots()) body.addSlots(toWire(range));
                 yield wire.setAccepted(
                         body.setLearned(it.learned())
-                                .setKept(it.kept())
+                                .setKept(it.durableLearned())
                                 .setReadRound(it.readRound())
                                 .setLeaseNanos(it.leaseNanos()));
             }
@@ -131,11 +132,11 @@ public final class PaxosCodec implements PeerCodec {
         };
     }
 
-    private static SlotSpan.Builder toWire(Span span) {
-        return SlotSpan.newBuilder().setFirst(span.first()).setLast(span.last());
+    private static SlotSpan.Builder toWire(SlotRange range) {
+        return SlotSpan.newBuilder().setFirst(range.first()).setLast(range.last());
     }
 
-    private static SlotRun.Builder toWire(Run run) {
+    private static SlotRun.Builder toWire(VoteRun run) {
         return SlotRun.newBuilder()
                 .setSlots(toWire(run.slots()))
                 .setRound(run.vote().round())
@@ -166,7 +167,8 @@ public final class PaxosCodec implements PeerCodec {
             }
             case PROMISE -> {
                 var it = wire.getPromise();
-                List<Run> runs = bounded(it.getRunsList()).stream().map(PaxosCodec::run).toList();
+                List<VoteRun> runs =
+                        bounded(it.getRunsList()).stream().map(PaxosCodec::run).toList();
                 yield new Promise(it.getRound(), it.getFrom(), it.getLearned(), runs, it.getMore());
             }
             case ACCEPT -> {
@@ -183,7 +185,7 @@ public final class PaxosCodec implements PeerCodec {
                 var it = wire.getAccepted();
                 yield new Accepted(
                         it.getRound(),
-                        bounded(it.getSlotsList()).stream().map(PaxosCodec::span).toList(),
+                        bounded(it.getSlotsList()).stream().map(PaxosCodec::range).toList(),
                         it.getLearned(),
                         it.getKept(),
                         it.getReadRound(),
@@ -191,7 +193,7 @@ public final class PaxosCodec implements PeerCodec {
             }
             case REFUSED ->
                     new Refused(wire.getRefused().getRound(), wire.getRefused().getPromised());
-            case WANT -> new Want(span(wire.getWant()));
+            case WANT -> new Want(range(wire.getWant()));
             case VALUES ->
                     new Values(wire.getValues().getLearned(), values(wire.getValues().getValues()));
             case READ_INDEX -> new ReadIndex(wire.getReadIndex());
@@ -207,12 +209,12 @@ public final class PaxosCodec implements PeerCodec {
         };
     }
 
-    private static Span span(SlotSpan wire) {
-        return new Span(wire.getFirst(), wire.getLast());
+    private static SlotRange range(SlotSpan wire) {
+        return new SlotRange(wire.getFirst(), wire.getLast());
     }
 
-    private static Run run(SlotRun wire) {
-        return new Run(span(wire.getSlots()), new Vote(wire.getRound(), wire.getOrigin()));
+    private static VoteRun run(SlotRun wire) {
+        return new VoteRun(range(wire.getSlots()), new Vote(wire.getRound(), wire.getOrigin()));
     }
 
     private static List<Entry> values(SlotValues wire) throws MalformedMessage {

@@ -6,18 +6,18 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.engine.Bearings;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
-import io.quorate.core.swim.Verdict;
+import io.quorate.core.swim.MemberLiveness;
 import io.quorate.peer.v1.Hello;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Outbox;
-import io.quorate.replica.Recognition;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.node.IncarnationCheck;
+import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;
 
 import org.slf4j.Logger;
@@ -47,7 +47,7 @@ public final class GrpcPeers implements Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
 
     /** How long this node still tells a removed member that it was removed, in seconds. */
-    private static final long FAREWELL_SECONDS = 10;
+    private static final long REMOVED_LINK_SECONDS = 10;
 
     /**
      * The greatest number of links: one for every member, and as many for members that this node
@@ -56,54 +56,54 @@ public final class GrpcPeers implements Outbox {
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoop loop;
-    private final Identity self;
+    private final LocalNodeInfo self;
     private final PeerCodec codec;
     private final PeerDirectory directory;
     private final Handshake handshake;
-    private final Belonging belonging;
-    private final Arrivals arrivals;
+    private final LostDiskGuard lostDiskGuard;
+    private final ReplicaMailbox arrivals;
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
     private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
-    private final Moves moves;
+    private final AddressChanges moves;
     private Members members = Members.NONE;
     private boolean isOpen;
 
     /** The other members, while this node is one. */
-    private List<NodeId> fellows = List.of();
+    private List<NodeId> otherMembers = List.of();
 
     /**
      * Creates the peers without opening a connection.
      *
      * @param arrivals knows the status of this node's engine, and takes changes of the members
      * @param clusterVersion the version that every member has to support; called on the loop
-     * @param belonging decides whether this node may exchange messages with its peers
+     * @param lostDiskGuard decides whether this node may exchange messages with its peers
      * @param listener is notified of link events
      * @param movedTo the new peer addresses of members that have moved, according to the operator;
      *     this node may be among them
      */
     public GrpcPeers(
             EventLoop loop,
-            Identity self,
-            Arrivals arrivals,
+            LocalNodeInfo self,
+            ReplicaMailbox arrivals,
             IntSupplier clusterVersion,
             PeerCodec codec,
-            Recognition.Memory known,
-            Belonging belonging,
+            IncarnationCheck.PeerIncarnations known,
+            LostDiskGuard lostDiskGuard,
             PeerListener listener,
             SortedMap<NodeId, String> movedTo) {
         this.loop = loop;
         this.self = self;
         this.codec = codec;
-        this.belonging = belonging;
+        this.lostDiskGuard = lostDiskGuard;
         this.arrivals = arrivals;
         this.movedTo = movedTo;
-        this.moves = new Moves(arrivals);
+        this.moves = new AddressChanges(arrivals);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
-        directory.inZone(self.node(), self.zone());
-        directory.holdsAtMost(self.node(), self.storesMax());
+        directory.setZone(self.node(), self.zone());
+        directory.setStoresMax(self.node(), self.storesMax());
         this.handshake =
                 new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
     }
@@ -126,7 +126,7 @@ public final class GrpcPeers implements Outbox {
                         .directExecutor()
                         .disableRetry()
                         .usePlaintext();
-        Sockets.noticeSilence(builder);
+        Sockets.setTcpUserTimeout(builder);
         return builder;
     }
 
@@ -139,15 +139,15 @@ public final class GrpcPeers implements Outbox {
     /** Links to all members at their addresses in the membership, and closes other links. */
     @Override
     public void connect(Members now) {
-        if (members.find(self.node()).isEmpty()) now.find(self.node()).ifPresent(this::found);
+        if (members.find(self.node()).isEmpty()) now.find(self.node()).ifPresent(this::onSelfInLog);
         members = now;
         var others = new ArrayList<>(now.ids());
-        fellows = others.remove(self.node()) ? others : List.of();
-        belonging.members(now);
+        otherMembers = others.remove(self.node()) ? others : List.of();
+        lostDiskGuard.members(now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());
         }
-        sayFarewell();
+        scheduleUnlinks();
     }
 
     /**
@@ -159,13 +159,13 @@ public final class GrpcPeers implements Outbox {
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) linkTo(member.id(), member.address());
         }
-        sayFarewell();
+        scheduleUnlinks();
     }
 
     /** A group has ended, and needs no links any more. */
-    public void forget(GroupId group) {
+    public void removeGroup(GroupId group) {
         otherGroups.remove(group);
-        sayFarewell();
+        scheduleUnlinks();
     }
 
     /** A group that has not reached this node yet may come from any node. */
@@ -193,33 +193,33 @@ public final class GrpcPeers implements Outbox {
         };
     }
 
-    private void sayFarewell() {
-        for (NodeId stranger : List.copyOf(links.keySet())) {
-            if (members.find(stranger).isPresent() || isInOtherGroup(stranger)) continue;
-            loop.schedule(() -> letGo(stranger), FAREWELL_SECONDS, TimeUnit.SECONDS);
+    private void scheduleUnlinks() {
+        for (NodeId nonMember : List.copyOf(links.keySet())) {
+            if (members.find(nonMember).isPresent() || isInOtherGroup(nonMember)) continue;
+            loop.schedule(() -> unlink(nonMember), REMOVED_LINK_SECONDS, TimeUnit.SECONDS);
         }
     }
 
     /** The log names this node. */
-    private void found(Member here) {
+    private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
-        moves.cameBack(self.node(), here.address(), self.peerAddress());
+        moves.onMoved(self.node(), here.address(), self.peerAddress());
     }
 
-    private void letGo(NodeId stranger) {
-        PeerLink link = links.get(stranger);
-        if (link == null || members.find(stranger).isPresent()) return;
-        if (members.isEmpty() || isInOtherGroup(stranger)) return;
+    private void unlink(NodeId nonMember) {
+        PeerLink link = links.get(nonMember);
+        if (link == null || members.find(nonMember).isPresent()) return;
+        if (members.isEmpty() || isInOtherGroup(nonMember)) return;
         link.close();
-        links.remove(stranger);
+        links.remove(nonMember);
     }
 
     /**
-     * A peer has advertised its peer address. This node's log may lack the peer or its move. Then this
-     * node can only answer at this address, and must answer to get the rest of the log.
+     * A peer has advertised its peer address. This node's log may lack the peer or its move. Then
+     * this node can only answer at this address, and must answer to get the rest of the log.
      */
-    void met(NodeId peer, String address) {
-        linkTo(peer, address).ifPresent(link -> link.isToldAt(Address.parse(address)));
+    void onHello(NodeId peer, String address) {
+        linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
     }
 
     /**
@@ -231,10 +231,12 @@ public final class GrpcPeers implements Outbox {
         Optional<PeerLink> link = linkTo(peer, to);
         if (link.isEmpty()) return;
         link.get().moveTo(Address.parse(to));
-        moves.cameBack(peer, from, to);
+        moves.onMoved(peer, from, to);
     }
 
-    /** Finds or makes the link to a peer that has advertised an address; empty if that is invalid. */
+    /**
+     * Finds or makes the link to a peer that has advertised an address; empty if that is invalid.
+     */
     private Optional<PeerLink> linkTo(NodeId peer, String address) {
         if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
         return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isFit(address));
@@ -253,21 +255,21 @@ public final class GrpcPeers implements Outbox {
             logged.ifPresent(links.get(peer)::useLoggedAddress);
             return;
         }
-        var places = new Whereabouts();
-        logged.ifPresent(places::loggedAt);
+        var addresses = new PeerAddresses();
+        logged.ifPresent(addresses::loggedAt);
         String moved = movedTo.get(peer);
-        if (moved != null) places.movedTo(Address.parse(moved));
-        if (places.areUnknown()) return;
+        if (moved != null) addresses.movedTo(Address.parse(moved));
+        if (addresses.isEmpty()) return;
         var link =
                 new PeerLink(
                         peer,
-                        places,
+                        addresses,
                         to -> channel(loop, to),
-                        incarnation -> mayHave(peer, incarnation),
+                        incarnation -> matchesIncarnation(peer, incarnation),
                         loop,
                         () -> helloTo(peer),
                         directory,
-                        belonging);
+                        lostDiskGuard);
         links.put(peer, link);
         if (isOpen) link.open();
     }
@@ -278,7 +280,7 @@ public final class GrpcPeers implements Outbox {
     }
 
     /** Whether the log knows the peer by no other data directory. */
-    private boolean mayHave(NodeId peer, long incarnation) {
+    private boolean matchesIncarnation(NodeId peer, long incarnation) {
         return members.find(peer).stream()
                 .flatMapToLong(member -> member.incarnation().stream())
                 .allMatch(known -> known == incarnation);
@@ -287,39 +289,39 @@ public final class GrpcPeers implements Outbox {
     /** Whether a member was found at an address that all members can dial. */
     private boolean isAt(NodeId member, String address) {
         Address there = Address.parse(address);
-        if (there.isSix() && !dialsSix()) return false;
+        if (there.isSix() && !supportsIpv6()) return false;
         return member.equals(self.node())
                 || links.containsKey(member)
-                        && links.get(member).foundAt().equals(Optional.of(there));
+                        && links.get(member).connectedAddress().equals(Optional.of(there));
     }
 
     /** The leader of a group, if this node takes part, knows the leader, and does not lead. */
-    public Optional<Member> otherLeader(Bearings now) {
-        if (!belonging.takesPart()) return Optional.empty();
+    public Optional<Member> otherLeader(EngineView now) {
+        if (!lostDiskGuard.participates()) return Optional.empty();
 
         return now.leader()
                 .filter(leader -> !leader.equals(self.node()))
                 .flatMap(leader -> now.members().find(leader))
-                .map(this::asDialled);
+                .map(this::withConnectedAddress);
     }
 
     /** The member, with the address at which it answers. */
-    private Member asDialled(Member member) {
+    private Member withConnectedAddress(Member member) {
         return Optional.ofNullable(links.get(member.id()))
-                .flatMap(PeerLink::foundAt)
-                .map(there -> member.at(there.toString()))
+                .flatMap(PeerLink::connectedAddress)
+                .map(there -> member.withAddress(there.toString()))
                 .orElse(member);
     }
 
     /** The peers that seem to be up, with the addresses at which they answer. */
     public SortedMap<NodeId, String> reachable() {
-        var found = new TreeMap<NodeId, String>();
+        var onSelfInLog = new TreeMap<NodeId, String>();
         links.forEach(
                 (peer, link) ->
-                        link.foundAt()
-                                .filter(_ -> directory.probes().on(peer) != Verdict.DEAD)
-                                .ifPresent(there -> found.put(peer, there.toString())));
-        return found;
+                        link.connectedAddress()
+                                .filter(_ -> directory.probes().on(peer) != MemberLiveness.DEAD)
+                                .ifPresent(there -> onSelfInLog.put(peer, there.toString())));
+        return onSelfInLog;
     }
 
     /** This node, and the peers that seem to be up. */
@@ -336,7 +338,7 @@ public final class GrpcPeers implements Outbox {
 
     @Override
     public void send(GroupId group, NodeId to, PeerMessage message) {
-        if (!belonging.takesPart()) return;
+        if (!lostDiskGuard.participates()) return;
         PeerLink link = links.get(to);
         if (link != null) link.add(codec.encode(group, message), message.bytes());
     }
@@ -344,17 +346,17 @@ public final class GrpcPeers implements Outbox {
     @Override
     public void flush() {
         long now = System.nanoTime();
-        belonging.tick(now);
+        lostDiskGuard.tick(now);
         moves.record(now, members, this::isAt);
         links.values().forEach(PeerLink::flush);
-        directory.probes().follow(probed());
+        directory.probes().setMembers(probed());
     }
 
     /** A member of an older release answers no probes, and must not look dead for that. */
     private List<NodeId> probed() {
-        if (!belonging.takesPart()) return List.of();
-        if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return fellows;
-        return fellows.stream()
+        if (!lostDiskGuard.participates()) return List.of();
+        if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return otherMembers;
+        return otherMembers.stream()
                 .filter(peer -> directory.clusterVersion(peer) >= ClusterVersion.WITH_PROBES)
                 .toList();
     }
@@ -364,19 +366,19 @@ public final class GrpcPeers implements Outbox {
         links.values().forEach(PeerLink::close);
     }
 
-    Belonging belonging() {
-        return belonging;
+    LostDiskGuard lostDiskGuard() {
+        return lostDiskGuard;
     }
 
     /**
      * Whether every member supports IPv6 addresses. Members of the first release stop when they see
      * one.
      */
-    public boolean dialsSix() {
+    public boolean supportsIpv6() {
         return clusterVersion.getAsInt() > ClusterVersion.FIRST;
     }
 
-    public Identity self() {
+    public LocalNodeInfo self() {
         return self;
     }
 

@@ -6,7 +6,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.placement.Zones;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Recognition;
+import io.quorate.replica.node.IncarnationCheck;
 
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -21,8 +21,8 @@ final class Handshake {
     private static final int PROTOCOL = 1;
 
     /**
-     * The end of the refusal of a node with another data directory. Members of all releases use these words,
-     * and look for them.
+     * The end of the refusal of a node with another data directory. Members of all releases use
+     * these words, and look for them.
      */
     private static final String WITHOUT_ITS_DATA =
             "a member without its data may not come back under its old id";
@@ -30,10 +30,10 @@ final class Handshake {
     private static final String WAS_REMOVED =
             "was removed from this cluster, and ids are never used again";
 
-    private final Identity self;
+    private final LocalNodeInfo self;
     private final Supplier<EngineStatus> status;
     private final IntSupplier clusterVersion;
-    private final Recognition.Memory known;
+    private final IncarnationCheck.PeerIncarnations known;
     private final Predicate<NodeId> isStillNeeded;
 
     /**
@@ -42,10 +42,10 @@ final class Handshake {
      * @param isStillNeeded whether another group than the first still has a node as a member
      */
     Handshake(
-            Identity self,
+            LocalNodeInfo self,
             Supplier<EngineStatus> status,
             IntSupplier clusterVersion,
-            Recognition.Memory known,
+            IncarnationCheck.PeerIncarnations known,
             Predicate<NodeId> isStillNeeded) {
         this.isStillNeeded = isStillNeeded;
         this.self = self;
@@ -133,8 +133,9 @@ final class Handshake {
         long incarnation = hello.getIncarnation();
         if (incarnation == 0) return Optional.of("the hello names no data directory");
         try {
-            return Recognition.knownOtherwise(status.get().members(), from, incarnation, known)
-                    .map(before -> lostItsDisk(from, before, incarnation));
+            return IncarnationCheck.conflictingIncarnation(
+                            status.get().members(), from, incarnation, known)
+                    .map(before -> lostDiskMessage(from, before, incarnation));
         } catch (UncheckedIOException failed) {
             return Optional.of(
                     "%s cannot store that it met '%s': %s"
@@ -158,29 +159,30 @@ final class Handshake {
                 .stream()
                 .flatMapToLong(member -> member.incarnation().stream())
                 .filter(known -> known != hello.getIncarnation())
-                .mapToObj(known -> lostItsDisk(from, known, hello.getIncarnation()))
+                .mapToObj(known -> lostDiskMessage(from, known, hello.getIncarnation()))
                 .findAny();
     }
 
     /** Whether a peer refused this node because it knows the node by another data directory. */
-    static boolean isLostDisk(String objection) {
-        return objection.endsWith(WITHOUT_ITS_DATA);
+    static boolean isLostDisk(String reason) {
+        return reason.endsWith(WITHOUT_ITS_DATA);
     }
 
     /** Whether a peer refused this node because the node was removed from the cluster. */
-    static boolean isRemoval(String objection) {
-        return objection.endsWith(WAS_REMOVED);
+    static boolean isRemoval(String reason) {
+        return reason.endsWith(WAS_REMOVED);
     }
 
     /**
-     * Whether a node surely was removed. An unknown node may be a new member that this node does not know yet.
+     * Whether a node surely was removed. An unknown node may be a new member that this node does
+     * not know yet.
      */
     private boolean isRemoved(NodeId node) {
         EngineStatus now = status.get();
         return now.commitIndex() >= now.membersIndex() && now.members().isRemoved(node);
     }
 
-    private static String lostItsDisk(NodeId peer, long before, long now) {
+    private static String lostDiskMessage(NodeId peer, long before, long now) {
         return "%s had data directory %016x, and now has %016x: %s"
                 .formatted(peer, before, now, WITHOUT_ITS_DATA);
     }

@@ -22,7 +22,7 @@ public final class PeerDirectory {
 
     /** A directory without a listener. */
     public PeerDirectory() {
-        this(0, PeerListener.NOBODY);
+        this(0, PeerListener.NO_OP);
     }
 
     /**
@@ -57,7 +57,7 @@ public final class PeerDirectory {
     }
 
     /** A peer has reported the highest cluster version that it supports. */
-    void understands(NodeId peer, int clusterVersion) {
+    void setClusterVersion(NodeId peer, int clusterVersion) {
         clusterVersions.put(peer, clusterVersion);
     }
 
@@ -68,18 +68,19 @@ public final class PeerDirectory {
         return clusterVersions.getOrDefault(peer, 0);
     }
 
-    void holdsAtMost(NodeId node, int stores) {
+    void setStoresMax(NodeId node, int stores) {
         storesMax.put(node, stores > 0 ? stores : Integer.MAX_VALUE);
     }
 
     /**
-     * How many groups and rings a node can hold, as it last reported; the highest possible value if it has not.
+     * How many groups and rings a node can hold, as it last reported; the highest possible value if
+     * it has not.
      */
     public int storesMax(NodeId node) {
         return storesMax.getOrDefault(node, Integer.MAX_VALUE);
     }
 
-    void inZone(NodeId node, String zone) {
+    void setZone(NodeId node, String zone) {
         zones.put(node, zone);
     }
 

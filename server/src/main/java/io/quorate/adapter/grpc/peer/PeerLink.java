@@ -18,7 +18,7 @@ import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Belonging;
+import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;
 
 import org.slf4j.Logger;
@@ -59,84 +59,85 @@ final class PeerLink {
     private static final int FRAME_BYTES = 2 << 20;
 
     private final NodeId peer;
-    private final Whereabouts places;
-    private final Function<Address, ManagedChannel> dialling;
-    private final LongPredicate isItself;
+    private final PeerAddresses addresses;
+    private final Function<Address, ManagedChannel> channelFactory;
+    private final LongPredicate matchesIncarnation;
     private final EventLoop loop;
     private final Supplier<Hello> hello;
     private final PeerDirectory directory;
-    private final Belonging belonging;
+    private final LostDiskGuard lostDiskGuard;
 
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private PeerFrame.Builder next = PeerFrame.newBuilder();
     private long nextBytes;
-    private Optional<Line> line = Optional.empty();
+    private Optional<Connection> connection = Optional.empty();
     private Optional<Stream> stream = Optional.empty();
-    private final Map<Address, String> troubles = new HashMap<>();
+    private final Map<Address, String> lastErrors = new HashMap<>();
     private boolean isClosed;
 
     private record Frame(PeerFrame frame, long bytes) {}
 
-    private record Line(Address to, ManagedChannel channel) {}
+    private record Connection(Address to, ManagedChannel channel) {}
 
     /**
-     * @param places where the peer may be; at least one address is known
-     * @param dialling makes a channel to an address
-     * @param isItself whether an incarnation (the number of a data directory) may be the peer's
+     * @param addresses where the peer may be; at least one address is known
+     * @param channelFactory makes a channel to an address
+     * @param matchesIncarnation whether an incarnation (the number of a data directory) may be the
+     *     peer's
      * @param hello called for each connection
      */
     PeerLink(
             NodeId peer,
-            Whereabouts places,
-            Function<Address, ManagedChannel> dialling,
-            LongPredicate isItself,
+            PeerAddresses addresses,
+            Function<Address, ManagedChannel> channelFactory,
+            LongPredicate matchesIncarnation,
             EventLoop loop,
             Supplier<Hello> hello,
             PeerDirectory directory,
-            Belonging belonging) {
+            LostDiskGuard lostDiskGuard) {
         this.peer = peer;
-        this.places = places;
-        this.dialling = dialling;
-        this.isItself = isItself;
+        this.addresses = addresses;
+        this.channelFactory = channelFactory;
+        this.matchesIncarnation = matchesIncarnation;
         this.loop = loop;
         this.hello = hello;
         this.directory = directory;
-        this.belonging = belonging;
+        this.lostDiskGuard = lostDiskGuard;
     }
 
     void open() {
         if (isClosed) return;
-        Line next = dial(places.next());
+        Connection next = dial(addresses.next());
         next.channel().resetConnectBackoff();
         var opening = new Stream(next);
         stream = Optional.of(opening);
         ClientCalls.asyncBidiStreamingCall(opening.exchange, opening);
-        places.patienceMillis()
+        addresses
+                .connectTimeoutMillis()
                 .ifPresent(
-                        patience ->
+                        timeout ->
                                 loop.schedule(
-                                        opening::endUnlessWelcome,
-                                        patience,
-                                        TimeUnit.MILLISECONDS));
+                                        opening::endUnlessWelcome, timeout, TimeUnit.MILLISECONDS));
     }
 
-    private Line dial(Address to) {
-        if (line.isPresent() && line.get().to().equals(to)) return line.get();
-        line.ifPresent(before -> before.channel().shutdownNow());
-        var dialled = new Line(to, dialling.apply(to));
-        line = Optional.of(dialled);
+    private Connection dial(Address to) {
+        if (connection.isPresent() && connection.get().to().equals(to)) return connection.get();
+        connection.ifPresent(before -> before.channel().shutdownNow());
+        var dialled = new Connection(to, channelFactory.apply(to));
+        connection = Optional.of(dialled);
         return dialled;
     }
 
     /** The log has an address of the peer. A connection on which the peer has answered stays. */
     void useLoggedAddress(Address address) {
-        if (places.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
+        if (addresses.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
 
     /** The peer has advertised its address. A connection on which it has answered stays. */
-    void isToldAt(Address address) {
-        if (places.toldAt(address)) streamBeside(address).ifPresent(Stream::endUnlessWelcome);
+    void useAdvertisedAddress(Address address) {
+        if (addresses.advertisedAt(address))
+            streamToOtherAddress(address).ifPresent(Stream::endUnlessWelcome);
     }
 
     /**
@@ -145,22 +146,23 @@ final class PeerLink {
      * other's connections for ever.
      */
     void moveTo(Address address) {
-        places.movedTo(address);
-        if (places.toldAt(address)) streamBeside(address).ifPresent(old -> old.end("it has moved"));
+        addresses.movedTo(address);
+        if (addresses.advertisedAt(address))
+            streamToOtherAddress(address).ifPresent(old -> old.end("it has moved"));
     }
 
     /** The current stream, if it leads to another address. */
-    private Optional<Stream> streamBeside(Address address) {
+    private Optional<Stream> streamToOtherAddress(Address address) {
         return stream.filter(open -> !open.to.equals(address));
     }
 
     /** Where the peer has answered; empty while it does not. */
-    Optional<Address> foundAt() {
+    Optional<Address> connectedAddress() {
         return stream.filter(open -> open.isWelcome).map(open -> open.to);
     }
 
     /** The socket at which the peer has answered; empty while it does not. */
-    Optional<InetSocketAddress> otherEnd() {
+    Optional<InetSocketAddress> remoteSocket() {
         return stream.filter(open -> open.isWelcome)
                 .map(open -> open.exchange.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
                 .filter(InetSocketAddress.class::isInstance)
@@ -204,11 +206,11 @@ final class PeerLink {
     void close() {
         isClosed = true;
         directory.connected(peer, false);
-        line.ifPresent(open -> open.channel().shutdownNow());
+        connection.ifPresent(open -> open.channel().shutdownNow());
     }
 
     private boolean isUp() {
-        return foundAt().isPresent();
+        return connectedAddress().isPresent();
     }
 
     private void drain() {
@@ -227,9 +229,9 @@ final class PeerLink {
 
     private void broken(Stream which, String why) {
         if (!isCurrent(which)) return;
-        boolean isNews = !why.equals(troubles.put(which.to, why));
-        if (!isClosed && isNews) LOG.info("link to {} at {} is down: {}", peer, which.to, why);
-        if (!which.isWelcome && which.to.equals(places.next())) places.missed();
+        boolean isNewError = !why.equals(lastErrors.put(which.to, why));
+        if (!isClosed && isNewError) LOG.info("link to {} at {} is down: {}", peer, which.to, why);
+        if (!which.isWelcome && which.to.equals(addresses.next())) addresses.onFailed();
         stream = Optional.empty();
         waiting.clear();
         waitingBytes = 0;
@@ -243,9 +245,9 @@ final class PeerLink {
      * Moves to the loop, because gRPC resolves addresses on its own thread, and reports there that
      * a name is unknown, for example.
      */
-    private void onLoop(Runnable heard) {
-        if (loop.inEventLoop()) heard.run();
-        else loop.execute(heard);
+    private void onLoop(Runnable task) {
+        if (loop.inEventLoop()) task.run();
+        else loop.execute(task);
     }
 
     /** One attempt at a stream. It passes all its events to the loop. */
@@ -254,16 +256,16 @@ final class PeerLink {
         private final Address to;
         private final ClientCall<PeerFrame, PeerWelcome> exchange;
         private ClientCallStreamObserver<PeerFrame> requests;
-        private boolean saidHello;
+        private boolean sentHello;
         private boolean isWelcome;
         private long lastPing;
         private long pingedNanos;
         private boolean isPinging;
 
-        private Stream(Line line) {
-            this.to = line.to();
+        private Stream(Connection connection) {
+            this.to = connection.to();
             this.exchange =
-                    line.channel().newCall(PeerGrpc.getExchangeMethod(), CallOptions.DEFAULT);
+                    connection.channel().newCall(PeerGrpc.getExchangeMethod(), CallOptions.DEFAULT);
         }
 
         private void endUnlessWelcome() {
@@ -283,11 +285,11 @@ final class PeerLink {
         }
 
         private void ready() {
-            if (saidHello) {
+            if (sentHello) {
                 drain();
                 return;
             }
-            saidHello = true;
+            sentHello = true;
             requests.onNext(PeerFrame.newBuilder().setHello(hello.get()).build());
         }
 
@@ -302,16 +304,16 @@ final class PeerLink {
 
         private void welcomed(PeerWelcome welcome) {
             if (!isCurrent(this)) return;
-            if (!isItself.test(welcome.getIncarnation())) {
+            if (!matchesIncarnation.test(welcome.getIncarnation())) {
                 end("the node there has another data directory than " + peer);
                 return;
             }
             isWelcome = true;
-            places.found();
-            troubles.clear();
+            addresses.onConnected();
+            lastErrors.clear();
             directory.announced(peer, welcome.getClientAddress(), welcome.getIncarnation());
             directory.connected(peer, true);
-            belonging.taken(System.nanoTime(), peer);
+            lostDiskGuard.accepted(System.nanoTime(), peer);
             directory.probes().opened(peer, PeerLink.this);
             LOG.info("link to {} at {} is up: version={}", peer, to, welcome.getVersion());
             ping();
@@ -323,7 +325,8 @@ final class PeerLink {
         private void ping() {
             if (!isCurrent(this)) return;
             long now = System.nanoTime();
-            loop.schedule(this::ping, Alarm.nextBeat(now, PING_NANOS) - now, TimeUnit.NANOSECONDS);
+            loop.schedule(
+                    this::ping, Alarm.nextMultiple(now, PING_NANOS) - now, TimeUnit.NANOSECONDS);
             if (isPinging || !requests.isReady()) return;
             isPinging = true;
             pingedNanos = now;
@@ -342,8 +345,8 @@ final class PeerLink {
             String why = String.valueOf(status.getDescription());
             onLoop(
                     () -> {
-                        if (Handshake.isLostDisk(why)) belonging.refused(peer);
-                        if (Handshake.isRemoval(why)) belonging.removed(peer);
+                        if (Handshake.isLostDisk(why)) lostDiskGuard.refused(peer);
+                        if (Handshake.isRemoval(why)) lostDiskGuard.removed(peer);
                         broken(this, status.getCode() + " " + why);
                     });
         }

@@ -6,7 +6,7 @@ import io.quorate.core.NodeId;
 public interface PeerListener {
 
     /** A listener that ignores everything. */
-    PeerListener NOBODY =
+    PeerListener NO_OP =
             new PeerListener() {
                 @Override
                 public void connected(NodeId peer, boolean isConnected) {}

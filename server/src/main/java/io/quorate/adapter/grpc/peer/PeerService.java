@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.Hello;
@@ -11,7 +11,7 @@ import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Arrival;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.Mailboxes;
 
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
 
     /** How many logged refusals are remembered: more than there are members. */
-    private static final int TOLD_MAX = 64;
+    private static final int LOGGED_REFUSALS_MAX = 64;
 
     private final GrpcPeers peers;
     private final Handshake handshake;
@@ -43,7 +43,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private final PeerDirectory directory;
     private final Mailboxes mailboxes;
     private final Map<NodeId, Inbound> open = new TreeMap<>();
-    private final Set<Integer> told = new TreeSet<>();
+    private final Set<Integer> loggedRefusals = new TreeSet<>();
 
     public PeerService(GrpcPeers peers, Mailboxes mailboxes) {
         this.peers = peers;
@@ -68,10 +68,10 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
      * Logs why a hello was refused, but only once for each reason, because the sender tries again
      * and again. Only a hash is remembered, because strangers choose the length of the text.
      */
-    private void tell(String from, String objection) {
-        if (told.size() >= TOLD_MAX) told.clear();
-        if (!told.add(Objects.hash(from, objection))) return;
-        LOG.warn("hello from '{}' refused: {}", from, objection);
+    private void logRefusal(String from, String reason) {
+        if (loggedRefusals.size() >= LOGGED_REFUSALS_MAX) loggedRefusals.clear();
+        if (!loggedRefusals.add(Objects.hash(from, reason))) return;
+        LOG.warn("hello from '{}' refused: {}", from, reason);
     }
 
     /** One stream from a peer. On the loop. */
@@ -79,7 +79,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
         private final ServerCallStreamObserver<PeerWelcome> responses;
         private Optional<NodeId> from = Optional.empty();
-        private boolean isOver;
+        private boolean isClosed;
 
         private Inbound(ServerCallStreamObserver<PeerWelcome> responses) {
             this.responses = responses;
@@ -87,24 +87,24 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
         @Override
         public void onNext(PeerFrame frame) {
-            if (isOver) return;
+            if (isClosed) return;
             if (from.isPresent()) {
-                take(frame, from.get());
-                if (frame.getPing() != 0 && !isOver) pong(frame.getPing());
+                receive(frame, from.get());
+                if (frame.getPing() != 0 && !isClosed) pong(frame.getPing());
             } else {
-                greet(frame);
+                handleHello(frame);
             }
         }
 
-        private void take(PeerFrame frame, NodeId peer) {
-            if (!peers.belonging().takesPart()) return;
+        private void receive(PeerFrame frame, NodeId peer) {
+            if (!peers.lostDiskGuard().participates()) return;
             directory.probes().received(peer, frame);
             try {
                 for (PeerMessage message : frame.getMessagesList()) {
                     if (message.getGroup() <= 0) throw new MalformedMessage("it names no group");
                     mailboxes.post(
                             new GroupId(message.getGroup()),
-                            new Arrival.FromPeer(peer, codec.decode(message)));
+                            new ReplicaInput.FromPeer(peer, codec.decode(message)));
                 }
             } catch (MalformedMessage malformed) {
                 LOG.warn("malformed message from {}: {}", peer, malformed.getMessage());
@@ -121,31 +121,32 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             responses.onNext(PeerWelcome.newBuilder().setPong(ping).build());
         }
 
-        private void greet(PeerFrame frame) {
+        private void handleHello(PeerFrame frame) {
             if (!frame.hasHello()) {
                 refuse(Status.INVALID_ARGUMENT.withDescription("the first frame has no hello"));
                 return;
             }
             Hello hello = frame.getHello();
-            Optional<String> objection = handshake.whyNotWelcome(hello);
-            if (objection.isPresent()) {
-                tell(hello.getFrom(), objection.get());
-                refuse(Status.FAILED_PRECONDITION.withDescription(objection.get()));
+            Optional<String> reason = handshake.whyNotWelcome(hello);
+            if (reason.isPresent()) {
+                logRefusal(hello.getFrom(), reason.get());
+                refuse(Status.FAILED_PRECONDITION.withDescription(reason.get()));
                 return;
             }
             NodeId peer = new NodeId(hello.getFrom());
             from = Optional.of(peer);
             int clusterVersion = Handshake.clusterVersion(hello);
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
-            directory.understands(peer, clusterVersion);
-            directory.inZone(peer, hello.getZone());
-            directory.holdsAtMost(peer, hello.getStoresMax());
+            directory.setClusterVersion(peer, clusterVersion);
+            directory.setZone(peer, hello.getZone());
+            directory.setStoresMax(peer, hello.getStoresMax());
             if (hello.getMovedFrom().isEmpty()) {
-                peers.met(peer, hello.getPeerAddress());
+                peers.onHello(peer, hello.getPeerAddress());
             } else {
                 peers.moved(peer, hello.getMovedFrom(), hello.getPeerAddress());
             }
-            mailboxes.postAll(new Arrival.Met(peer, hello.getIncarnation(), clusterVersion));
+            mailboxes.postAll(
+                    new ReplicaInput.PeerConnected(peer, hello.getIncarnation(), clusterVersion));
             Inbound before = open.put(peer, this);
             if (before != null) before.replace();
             responses.onNext(handshake.welcome());
@@ -153,33 +154,33 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
         /** Ends the stream because the same peer has opened a newer one. The peer is not gone. */
         private void replace() {
-            isOver = true;
-            Answers.fail(
+            isClosed = true;
+            Responses.fail(
                     responses, Status.ABORTED.withDescription("replaced").asRuntimeException());
         }
 
         private void refuse(Status status) {
-            over();
-            Answers.fail(responses, status.asRuntimeException());
+            close();
+            Responses.fail(responses, status.asRuntimeException());
         }
 
-        private void over() {
-            if (isOver) return;
-            isOver = true;
+        private void close() {
+            if (isClosed) return;
+            isClosed = true;
             if (from.isPresent() && open.remove(from.get(), this)) {
-                mailboxes.postAll(new Arrival.PeerClosed(from.get()));
+                mailboxes.postAll(new ReplicaInput.PeerClosed(from.get()));
             }
         }
 
         @Override
         public void onError(Throwable cause) {
-            over();
+            close();
         }
 
         @Override
         public void onCompleted() {
-            if (isOver) return;
-            over();
+            if (isClosed) return;
+            close();
             responses.onCompleted();
         }
     }

@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.NodeId;
-import io.quorate.core.swim.Verdict;
+import io.quorate.core.swim.MemberLiveness;
 import io.quorate.peer.v1.PeerFrame;
 
 import java.net.InetSocketAddress;
@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Connects the peer links to the SWIM failure detector. The links know which members understand probes, lend it
- * the addresses that gRPC has resolved and the handshake has proved, and carry its messages where
- * datagrams do not pass. Owned by the loop.
+ * Connects the peer links to the SWIM failure detector. The links know which members understand
+ * probes, lend it the addresses that gRPC has resolved and the handshake has proved, and carry its
+ * messages where datagrams do not pass. Owned by the loop.
  */
 public final class ProbeLinks {
 
@@ -33,21 +33,21 @@ public final class ProbeLinks {
         void received(ByteBuffer message);
 
         /** Its verdict on a node. */
-        Verdict on(NodeId peer);
+        MemberLiveness on(NodeId peer);
     }
 
     private final Map<NodeId, PeerLink> open = new TreeMap<>();
-    private final Map<NodeId, Long> heardNanos = new TreeMap<>();
+    private final Map<NodeId, Long> lastReceivedNanos = new TreeMap<>();
     private Optional<Prober> prober = Optional.empty();
     private List<NodeId> probed = List.of();
 
     /** Connects the detector, before the loop starts. */
-    public void serve(Prober detector) {
+    public void attach(Prober detector) {
         prober = Optional.of(detector);
     }
 
     /** Takes the members that understand probes, which may or may not have changed. */
-    void follow(List<NodeId> peers) {
+    void setMembers(List<NodeId> peers) {
         if (peers.equals(probed) || prober.isEmpty()) return;
         probed = peers;
         prober.get().probe(peers);
@@ -61,7 +61,7 @@ public final class ProbeLinks {
 
     void closed(NodeId peer) {
         open.remove(peer);
-        heardNanos.remove(peer);
+        lastReceivedNanos.remove(peer);
     }
 
     void received(NodeId from, PeerFrame frame) {
@@ -69,20 +69,20 @@ public final class ProbeLinks {
         if (!probe.isEmpty()) {
             prober.ifPresent(detector -> detector.received(probe.asReadOnlyByteBuffer()));
         } else if (open.containsKey(from)) {
-            heardNanos.put(from, System.nanoTime());
+            lastReceivedNanos.put(from, System.nanoTime());
         }
     }
 
     /** The linked nodes that have just sent something other than a probe. */
-    public List<NodeId> heardWithin(long nanos) {
+    public List<NodeId> activeWithin(long nanos) {
         long now = System.nanoTime();
-        heardNanos.values().removeIf(heard -> now - heard > nanos);
-        return List.copyOf(heardNanos.keySet());
+        lastReceivedNanos.values().removeIf(heard -> now - heard > nanos);
+        return List.copyOf(lastReceivedNanos.keySet());
     }
 
     /** The other end of the link to a node, while it is open. */
     public Optional<InetSocketAddress> addressOf(NodeId peer) {
-        return Optional.ofNullable(open.get(peer)).flatMap(PeerLink::otherEnd);
+        return Optional.ofNullable(open.get(peer)).flatMap(PeerLink::remoteSocket);
     }
 
     /** Sends a message on the link to a node, while it is open. */
@@ -91,7 +91,7 @@ public final class ProbeLinks {
     }
 
     /** The detector's verdict on a node. */
-    public Verdict on(NodeId peer) {
-        return prober.map(detector -> detector.on(peer)).orElse(Verdict.UNKNOWN);
+    public MemberLiveness on(NodeId peer) {
+        return prober.map(detector -> detector.on(peer)).orElse(MemberLiveness.UNKNOWN);
     }
 }

@@ -64,11 +64,11 @@ public final class RaftCodec implements PeerCodec {
                                             .setTerm(term)
                                             .setVoteGranted(voteGranted))
                             .build();
-            case RequestVote(long term, LogId lastLog, boolean handedOver) ->
+            case RequestVote(long term, LogId lastLog, boolean isTransfer) ->
                     wire.setRequestVote(
                                     io.quorate.peer.v1.RequestVote.newBuilder()
                                             .setTerm(term)
-                                            .setHandedOver(handedOver)
+                                            .setHandedOver(isTransfer)
                                             .setLastLogTerm(lastLog.term())
                                             .setLastLogIndex(lastLog.index()))
                             .build();

@@ -8,14 +8,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorate.adapter.grpc.call.Failures;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.v1.ErrorReason;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Refuses a write that may have waited in a socket past its deadline, because the process was paused. Its timeout begins only when it is read, so it looks fresh. But its client may have given
+ * Refuses a write that may have waited in a socket past its deadline, because the process was
+ * paused. Its timeout begins only when it is read, so it looks fresh. But its client may have given
  * it up and written something newer, which it would undo, here or at the leader. On the loop.
  */
 public final class ExpiredWriteFilter implements ServerInterceptor {
@@ -32,16 +33,16 @@ public final class ExpiredWriteFilter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!mayHaveExpired() || !HandingOn.needsLeader(call.getMethodDescriptor())) {
+        if (!mayHaveExpired() || !LeaderForwarder.needsLeader(call.getMethodDescriptor())) {
             return next.startCall(call, headers);
         }
         StatusRuntimeException refusal =
-                Failures.status(
+                GrpcErrors.status(
                         Code.UNAVAILABLE,
                         "this member has just stood still for longer than the call's timeout;"
                                 + " not done",
-                        Failures.notDone(ErrorReason.OVERLOADED)
-                                .setRetryAfterMs(Failures.RETRY_AFTER_MS));
+                        GrpcErrors.notDone(ErrorReason.OVERLOADED)
+                                .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
         call.close(refusal.getStatus(), refusal.getTrailers());
         return new ServerCall.Listener<>() {};
     }

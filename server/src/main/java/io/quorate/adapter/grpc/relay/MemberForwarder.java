@@ -8,8 +8,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.v1.ErrorReason;
@@ -25,22 +25,22 @@ import java.util.function.Supplier;
 public final class MemberForwarder implements ServerInterceptor {
 
     private final EventLoop loop;
-    private final LeaderLine line;
-    private final Identity self;
+    private final ForwardingChannels channels;
+    private final LocalNodeInfo self;
     private final Supplier<Members> members;
-    private final Function<Metadata, Failures> failures;
+    private final Function<Metadata, GrpcErrors> failures;
 
     /**
      * @param failures those of the group that a call names; may throw the call's status
      */
     public MemberForwarder(
             EventLoop loop,
-            LeaderLine line,
-            Identity self,
+            ForwardingChannels channels,
+            LocalNodeInfo self,
             Supplier<Members> members,
-            Function<Metadata, Failures> failures) {
+            Function<Metadata, GrpcErrors> failures) {
         this.loop = loop;
-        this.line = line;
+        this.channels = channels;
         this.self = self;
         this.members = members;
         this.failures = failures;
@@ -49,34 +49,40 @@ public final class MemberForwarder implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String meant = headers.get(MemberHeader.KEY);
-        if (meant == null || meant.equals(self.node().name())) return next.startCall(call, headers);
+        String requested = headers.get(MemberHeader.KEY);
+        if (requested == null || requested.equals(self.node().name()))
+            return next.startCall(call, headers);
         try {
-            return forward(call, meant, failures.apply(headers));
+            return forward(call, requested, failures.apply(headers));
         } catch (StatusRuntimeException refusal) {
             call.close(refusal.getStatus(), refusal.getTrailers());
             return new ServerCall.Listener<>() {};
         }
     }
 
-    private <Q, A> Relay<Q, A> forward(ServerCall<Q, A> call, String meant, Failures ofGroup) {
-        if (!NodeId.isValid(meant)) {
-            throw Failures.invalid("the header quorate-member is not the id of a member");
+    private <Q, A> ForwardedCall<Q, A> forward(
+            ServerCall<Q, A> call, String requested, GrpcErrors ofGroup) {
+        if (!NodeId.isValid(requested)) {
+            throw GrpcErrors.invalid("the header quorate-member is not the id of a member");
         }
         if (call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
-            throw Failures.unsupported("a stream is not forwarded to a given member; not done");
+            throw GrpcErrors.unsupported("a stream is not forwarded to a given member; not done");
         }
-        var member = new NodeId(meant);
-        LeaderLine.Way way =
-                members.get().find(member).flatMap(line::to).orElseThrow(() -> unreachable(member));
+        var member = new NodeId(requested);
+        ForwardingChannels.Target target =
+                members.get()
+                        .find(member)
+                        .flatMap(channels::to)
+                        .orElseThrow(() -> unreachable(member));
         call.request(1);
-        return new Relay<>(loop, call, way, ofGroup, self.clusterId(), () -> unreachable(member));
+        return new ForwardedCall<>(
+                loop, call, target, ofGroup, self.clusterId(), () -> unreachable(member));
     }
 
     private StatusRuntimeException unreachable(NodeId member) {
-        return Failures.status(
+        return GrpcErrors.status(
                 Status.Code.UNAVAILABLE,
                 self.node() + " cannot reach " + member + "; not done",
-                Failures.notDone(ErrorReason.MEMBER_UNREACHABLE));
+                GrpcErrors.notDone(ErrorReason.MEMBER_UNREACHABLE));
     }
 }

@@ -53,12 +53,12 @@ public final class SnapshotCodec implements PeerCodec {
                                             .setManifest(
                                                     Payloads.toWire(offer.manifest().encode())))
                             .build();
-            case SnapshotMessage.Underway underway ->
+            case SnapshotMessage.Busy underway ->
                     wire.setUnderway(
                                     SnapshotUnderway.newBuilder()
                                             .setSnapshot(Payloads.toWire(underway.snapshot())))
                             .build();
-            case SnapshotMessage.Want want ->
+            case SnapshotMessage.ChunkRequest want ->
                     wire.setWant(
                                     SnapshotWant.newBuilder()
                                             .setSnapshot(Payloads.toWire(want.snapshot()))
@@ -102,7 +102,7 @@ public final class SnapshotCodec implements PeerCodec {
             throws MalformedMessage {
         return switch (message.getBodyCase()) {
             case NEEDED -> {
-                long behindIndex = natural("index", message.getNeeded().getBehindIndex());
+                long behindIndex = nonNegative("index", message.getNeeded().getBehindIndex());
                 yield new SnapshotMessage.Needed(behindIndex);
             }
             case OFFER -> {
@@ -113,21 +113,21 @@ public final class SnapshotCodec implements PeerCodec {
                     throw new MalformedMessage("a manifest " + malformed.getMessage());
                 }
             }
-            case UNDERWAY -> new SnapshotMessage.Underway(id(message.getUnderway().getSnapshot()));
+            case UNDERWAY -> new SnapshotMessage.Busy(id(message.getUnderway().getSnapshot()));
             case WANT -> {
                 SnapshotWant body = message.getWant();
-                yield new SnapshotMessage.Want(
+                yield new SnapshotMessage.ChunkRequest(
                         id(body.getSnapshot()),
-                        natural("file", body.getFile()),
-                        natural("offset", body.getOffset()),
-                        natural("length", body.getLength()));
+                        nonNegative("file", body.getFile()),
+                        nonNegative("offset", body.getOffset()),
+                        nonNegative("length", body.getLength()));
             }
             case CHUNK -> {
                 SnapshotChunk body = message.getChunk();
                 yield new SnapshotMessage.Chunk(
                         id(body.getSnapshot()),
-                        natural("file", body.getFile()),
-                        natural("offset", body.getOffset()),
+                        nonNegative("file", body.getFile()),
+                        nonNegative("offset", body.getOffset()),
                         body.getCrc(),
                         Payloads.fromWire(body.getContent()));
             }
@@ -151,12 +151,12 @@ public final class SnapshotCodec implements PeerCodec {
         throw new MalformedMessage("a snapshot's name of " + snapshot.size() + " bytes");
     }
 
-    private static long natural(String name, long value) throws MalformedMessage {
+    private static long nonNegative(String name, long value) throws MalformedMessage {
         if (value < 0) throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
         return value;
     }
 
-    private static int natural(String name, int value) throws MalformedMessage {
+    private static int nonNegative(String name, int value) throws MalformedMessage {
         if (value < 0) throw new MalformedMessage(name + " " + Integer.toUnsignedString(value));
         return value;
     }

@@ -6,24 +6,26 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keepalive settings, by which a server and its clients find out whether the other end of a silent connection is still
- * there. Otherwise the connections of vanished machines would keep their file descriptors, watches and responses.
+ * The keepalive settings, by which a server and its clients find out whether the other end of a
+ * silent connection is still there. Otherwise the connections of vanished machines would keep their
+ * file descriptors, watches and responses.
  *
- * @param silence if a client or a member has been silent for this long, the server pings it
- * @param answer how long the server then waits for a response before it closes the connection
- * @param between how often a client may ping, even without an open call
+ * @param idleTime if a client or a member has been silent for this long, the server pings it
+ * @param timeout how long the server then waits for a response before it closes the connection
+ * @param pingIntervalMin how often a client may ping, even without an open call
  */
-public record KeepAlive(Duration silence, Duration answer, Duration between) {
+public record KeepAlive(Duration idleTime, Duration timeout, Duration pingIntervalMin) {
 
-    public static final KeepAlive USUAL =
+    public static final KeepAlive DEFAULT =
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
      * An overloaded member reads its clients in turn, so a response can lie unread for a long time.
-     * gRPC does not know that. So it only pings, and {@link Silence} closes the connection.
+     * gRPC does not know that. So it only pings, and {@link IdleClientCloser} closes the
+     * connection.
      */
-    public static final KeepAlive OF_CLIENTS =
-            new KeepAlive(USUAL.silence, Duration.ofDays(1), USUAL.between);
+    public static final KeepAlive FOR_CLIENTS =
+            new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);
 
     /**
      * A member opens its stream at once and keeps it open. A connection without one is closed after
@@ -31,10 +33,10 @@ public record KeepAlive(Duration silence, Duration answer, Duration between) {
      */
     public static final long PEER_IDLE_SECONDS_MAX = 10;
 
-    public NettyServerBuilder on(NettyServerBuilder server) {
-        return server.keepAliveTime(silence.toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(answer.toNanos(), TimeUnit.NANOSECONDS)
-                .permitKeepAliveTime(between.toNanos(), TimeUnit.NANOSECONDS)
+    public NettyServerBuilder applyTo(NettyServerBuilder server) {
+        return server.keepAliveTime(idleTime.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveTime(pingIntervalMin.toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true);
     }
 }

@@ -22,7 +22,7 @@ public final class Sockets {
     private Sockets() {}
 
     /** A listening socket. */
-    public static ServerChannel server(Connections connections) {
+    public static ServerChannel server(ConnectionTracker connections) {
         ServerChannel listening =
                 Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
         listening.pipeline().addLast(connections);
@@ -34,7 +34,7 @@ public final class Sockets {
     }
 
     /** Makes a connection notice that its other end has vanished. */
-    public static void noticeSilence(NettyChannelBuilder builder) {
+    public static void setTcpUserTimeout(NettyChannelBuilder builder) {
         if (!Epoll.isAvailable()) return;
         builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);
     }

@@ -2,19 +2,19 @@ package io.quorate.adapter.grpc.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
-import io.quorate.adapter.grpc.memory.AnswerRoom;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
-import io.quorate.core.state.Interest;
-import io.quorate.core.state.KeySpan;
-import io.quorate.replica.Arrivals;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.WatchFilter;
@@ -36,43 +36,43 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     /** The default. With 10,000 idle watches, it makes about 170 responses a second. */
     private static final long PROGRESS_MS_DEFAULT = TimeUnit.MINUTES.toMillis(1);
 
-    private final Arrivals arrivals;
-    private final Headers headers;
-    private final Failures failures;
-    private final KeyspaceNames names;
+    private final ReplicaMailbox arrivals;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+    private final KeyspaceResolver names;
     private final WatchHub hub;
-    private final AnswerRoom answers;
-    private final WireEvents events;
+    private final ResponseBudget responseBudget;
+    private final WireEventCache events;
 
     public WatchService(
-            Arrivals arrivals,
-            Headers headers,
-            Failures failures,
-            KeyspaceNames names,
+            ReplicaMailbox arrivals,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            KeyspaceResolver names,
             WatchHub hub,
-            AnswerRoom answers,
-            WireEvents events) {
+            ResponseBudget responseBudget,
+            WireEventCache events) {
         this.events = events;
         this.names = names;
         this.arrivals = arrivals;
         this.headers = headers;
         this.failures = failures;
         this.hub = hub;
-        this.answers = answers;
+        this.responseBudget = responseBudget;
     }
 
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchResponse> responses) {
-        Answers.checked(responses, () -> begin(request, responses));
+        Responses.checked(responses, () -> begin(request, responses));
     }
 
     private void begin(WatchRequest request, StreamObserver<WatchResponse> responses) {
         ReadLevel level = ReadLevel.of(request.getContext(), headers);
         if (level instanceof ReadLevel.AtRevision) {
-            throw Failures.invalid(
+            throw GrpcErrors.invalid(
                     "a watch begins at from_revision; at_revision is only for reads");
         }
-        if (request.getFromRevision() < 0) throw Failures.invalid("from_revision is over 2^63");
+        if (request.getFromRevision() < 0) throw GrpcErrors.invalid("from_revision is over 2^63");
         var _ = interest(request, Keyspaces.DEFAULT); // refuses wrong keys and filters at once
         var stream =
                 new WatchStream(
@@ -84,16 +84,18 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                         keyspace -> interest(request, keyspace),
                         request.getFromRevision(),
                         TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
-                        answers,
+                        responseBudget,
                         events);
         stream.begin(level, request.getContext().getKeyspace(), names);
     }
 
-    private static Interest interest(WatchRequest request, int keyspace) {
-        return new Interest(
+    private static WatchSelector interest(WatchRequest request, int keyspace) {
+        return new WatchSelector(
                 span(request, keyspace),
                 kinds(request),
-                request.getPrevious() ? Interest.Previous.SHOWN : Interest.Previous.LEFT_OUT);
+                request.getPrevious()
+                        ? WatchSelector.Previous.SHOWN
+                        : WatchSelector.Previous.LEFT_OUT);
     }
 
     private static KeySpan span(WatchRequest request, int keyspace) {
@@ -104,7 +106,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 yield KeySpan.ofKey(keyspace, key);
             }
             case RANGE -> range(keyspace, request.getRange());
-            case KEYS_NOT_SET -> throw Failures.invalid("the watch has neither a key nor a range");
+            case KEYS_NOT_SET ->
+                    throw GrpcErrors.invalid("the watch has neither a key nor a range");
         };
     }
 
@@ -114,35 +117,35 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         Requests.check(Limits.whyInvalidBound(start));
         Requests.check(Limits.whyInvalidBound(end));
         if (!end.isEmpty() && start.compareTo(end) >= 0) {
-            throw Failures.invalid("the range is empty, because its end is not after its start");
+            throw GrpcErrors.invalid("the range is empty, because its end is not after its start");
         }
         return KeySpan.ofRange(keyspace, start, end);
     }
 
-    private static Interest.Kinds kinds(WatchRequest request) {
-        boolean showsPuts = true;
-        boolean showsDeletes = true;
+    private static WatchSelector.Kinds kinds(WatchRequest request) {
+        boolean includesPuts = true;
+        boolean includesDeletes = true;
         for (WatchFilter filter : request.getFiltersList()) {
             switch (filter) {
-                case NO_PUT -> showsPuts = false;
-                case NO_DELETE -> showsDeletes = false;
+                case NO_PUT -> includesPuts = false;
+                case NO_DELETE -> includesDeletes = false;
                 case WATCH_FILTER_UNSPECIFIED, UNRECOGNIZED ->
-                        throw Failures.invalid("unknown watch filter");
+                        throw GrpcErrors.invalid("unknown watch filter");
             }
         }
-        if (showsPuts && showsDeletes) return Interest.Kinds.ALL;
-        if (showsPuts) return Interest.Kinds.PUTS;
-        if (showsDeletes) return Interest.Kinds.DELETES;
-        throw Failures.invalid("the filters leave out all changes");
+        if (includesPuts && includesDeletes) return WatchSelector.Kinds.ALL;
+        if (includesPuts) return WatchSelector.Kinds.PUTS;
+        if (includesDeletes) return WatchSelector.Kinds.DELETES;
+        throw GrpcErrors.invalid("the filters leave out all changes");
     }
 
     private static long progressMs(WatchRequest request) {
-        long asked = request.getProgressMs();
-        if (asked == 0) return PROGRESS_MS_DEFAULT;
-        if (asked < PROGRESS_MS_MIN || asked > PROGRESS_MS_MAX) {
-            throw Failures.invalid(
+        long requested = request.getProgressMs();
+        if (requested == 0) return PROGRESS_MS_DEFAULT;
+        if (requested < PROGRESS_MS_MIN || requested > PROGRESS_MS_MAX) {
+            throw GrpcErrors.invalid(
                     "progress_ms is " + PROGRESS_MS_MIN + " to " + PROGRESS_MS_MAX + ", or 0");
         }
-        return asked;
+        return requested;
     }
 }

@@ -8,18 +8,18 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.call.Token;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Failure;
-import io.quorate.replica.ReadAnswer;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.SessionGuarantee;
@@ -34,10 +34,10 @@ final class ReadLevelTest {
 
     private static final long CLUSTER = 7;
 
-    private static final ReadAnswer NOBODY =
-            new ReadAnswer() {
+    private static final ReadCallback NOBODY =
+            new ReadCallback() {
                 @Override
-                public void serve(KeyValueMachine state, Standing standing) {}
+                public void serve(KeyValueMachine state, ReplicaPosition standing) {}
 
                 @Override
                 public void failed(Failure failure) {}
@@ -47,23 +47,23 @@ final class ReadLevelTest {
         return RequestContext.newBuilder().setLevel(level);
     }
 
-    private static Arrival.Request asked(RequestContext.Builder context) {
-        var self = new Identity(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
-        return ReadLevel.of(context.build(), new Headers(self)).read(NOBODY);
+    private static ReplicaInput.Request asked(RequestContext.Builder context) {
+        var self = new LocalNodeInfo(CLUSTER, new NodeId("n1"), 1, "", "", "", "raft", "");
+        return ReadLevel.of(context.build(), new ResponseHeaders(self)).read(NOBODY);
     }
 
     private static ByteString token(Floor written) {
-        return Token.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST).afterWrite(written);
+        return SessionTokenState.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST).afterWrite(written);
     }
 
     /** It has received no data yet, and would report that there are no keys. */
     @Test
-    void aMemberWithoutAStateAnswersNobody() {
+    void aMemberWithoutAStateServesNoReads() {
         List<Failure> failures = new ArrayList<>();
-        var answer =
-                new ReadAnswer() {
+        var response =
+                new ReadCallback() {
                     @Override
-                    public void serve(KeyValueMachine state, Standing standing) {
+                    public void serve(KeyValueMachine state, ReplicaPosition standing) {
                         throw new AssertionError("served");
                     }
 
@@ -72,42 +72,43 @@ final class ReadLevelTest {
                         failures.add(failure);
                     }
                 };
-        var asked = (Arrival.Read) ReadLevel.EVENTUAL.read(answer);
+        var asked = (ReplicaInput.Read) ReadLevel.EVENTUAL.read(response);
         var empty = new KeyValueMachine(new MemoryStore());
-        asked.answer().serve(empty, new Standing(0, new Floor(0, 0)));
+        asked.callback().serve(empty, new ReplicaPosition(0, new Floor(0, 0)));
         assertEquals(List.of(new Failure.NoState()), failures);
     }
 
     @Test
     void aSessionAsksForWhatItsGuaranteesDemand() {
         var session = at(ConsistencyLevel.SESSION).setSessionToken(token(new Floor(2, 9)));
-        var all = assertInstanceOf(Arrival.ReadSession.class, asked(session));
+        var all = assertInstanceOf(ReplicaInput.ReadSession.class, asked(session));
         assertEquals(new Floor(2, 9), all.floor());
         assertEquals(Long.MAX_VALUE, all.waitNanosMax());
         var reads = session.clone().addGuarantees(SessionGuarantee.MONOTONIC_READS).setWaitMs(30);
-        var monotonic = assertInstanceOf(Arrival.ReadSession.class, asked(reads));
+        var monotonic = assertInstanceOf(ReplicaInput.ReadSession.class, asked(reads));
         assertEquals(new Floor(2, 0), monotonic.floor());
         assertEquals(30_000_000, monotonic.waitNanosMax());
-        var forEver = assertInstanceOf(Arrival.ReadSession.class, asked(session.setWaitMs(-1)));
+        var forEver =
+                assertInstanceOf(ReplicaInput.ReadSession.class, asked(session.setWaitMs(-1)));
         assertEquals(Long.MAX_VALUE, forEver.waitNanosMax());
     }
 
     @Test
-    void aSessionThatBeginsTakesWhateverIsHere() {
+    void aNewSessionAcceptsAnyState() {
         assertEquals(ReadLevel.EVENTUAL.read(NOBODY), asked(at(ConsistencyLevel.SESSION)));
     }
 
     @Test
     void stalenessIsBoundedFromAMillisecondToADay() {
         var read = at(ConsistencyLevel.BOUNDED).setMaxStalenessMs(86_400_000);
-        assertEquals(new Arrival.ReadBounded(86_400_000_000_000L, NOBODY), asked(read));
+        assertEquals(new ReplicaInput.ReadBounded(86_400_000_000_000L, NOBODY), asked(read));
         refused(read.setMaxStalenessMs(86_400_001));
         refused(read.setMaxStalenessMs(-1));
         refused(read.setMaxStalenessMs(0));
     }
 
     @Test
-    void whatALevelDoesNotLookAtIsRefused() {
+    void optionsThatALevelIgnoresAreRefused() {
         for (ConsistencyLevel level : ConsistencyLevel.values()) {
             if (level == ConsistencyLevel.UNRECOGNIZED) continue;
             var valid = at(level);
@@ -140,11 +141,13 @@ final class ReadLevelTest {
     @Test
     void aSessionThatKnowsALaterGroupIsNotServedFromThePast() {
         ByteString token =
-                Token.read(ByteString.EMPTY, CLUSTER, new GroupId(2)).afterWrite(new Floor(0, 5));
+                SessionTokenState.read(ByteString.EMPTY, CLUSTER, new GroupId(2))
+                        .afterWrite(new Floor(0, 5));
         var context =
                 RequestContext.newBuilder()
                         .setLevel(ConsistencyLevel.SESSION)
                         .setSessionToken(token);
-        assertEquals(new Arrival.Read(Arrival.Level.LINEARIZABLE, NOBODY), asked(context));
+        assertEquals(
+                new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, NOBODY), asked(context));
     }
 }

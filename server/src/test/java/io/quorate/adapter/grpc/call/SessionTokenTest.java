@@ -68,7 +68,7 @@ final class SessionTokenTest {
         var status =
                 assertThrows(
                         StatusRuntimeException.class,
-                        () -> Token.read(token, CLUSTER, GroupId.FIRST));
+                        () -> SessionTokenState.read(token, CLUSTER, GroupId.FIRST));
         try {
             var rpc = StatusProto.fromThrowable(status);
             return rpc.getDetails(0).unpack(ErrorDetail.class).getReason();
@@ -78,7 +78,7 @@ final class SessionTokenTest {
     }
 
     @Test
-    void whatWasCutOrMangledIsInvalid() {
+    void aTruncatedOrCorruptTokenIsInvalid() {
         ByteString token = sealed(floors(0, 5, 9));
         for (int length = 1; length < token.size(); length++) {
             assertEquals(ErrorReason.INVALID, refused(token.substring(0, length)), length + "");
@@ -89,21 +89,22 @@ final class SessionTokenTest {
             assertEquals(ErrorReason.INVALID, refused(ByteString.copyFrom(mangled)), "bit " + bit);
         }
         assertEquals(
-                ErrorReason.INVALID, refused(ByteString.copyFrom(new byte[Token.BYTES_MAX + 1])));
+                ErrorReason.INVALID,
+                refused(ByteString.copyFrom(new byte[SessionTokenState.BYTES_MAX + 1])));
     }
 
     @Test
-    void whatNoTokenSaysIsInvalidUnderTheRightChecksumToo() {
+    void impossibleContentIsInvalidEvenWithTheRightChecksum() {
         var twice = floors(0, 5, 9).addGroups(GroupFloor.newBuilder().setGroup(1));
         assertEquals(ErrorReason.INVALID, refused(sealed(twice)));
         assertEquals(ErrorReason.INVALID, refused(sealed(floors(0, -5, 9))));
         assertEquals(ErrorReason.INVALID, refused(sealed(floors(0, 5, -9))));
         assertEquals(ErrorReason.INVALID, refused(sealed(floors(-1, 5, 9))));
         var vectors = floors(0, 5, 9);
-        for (int i = 0; i < Token.VECTORS_MAX; i++) {
+        for (int i = 0; i < SessionTokenState.VECTORS_MAX; i++) {
             vectors.addVectors(VectorFloor.newBuilder().setKeyspace("k" + i));
         }
-        Token.read(sealed(vectors), CLUSTER, GroupId.FIRST);
+        SessionTokenState.read(sealed(vectors), CLUSTER, GroupId.FIRST);
         vectors.addVectors(VectorFloor.newBuilder().setKeyspace("one more"));
         assertEquals(ErrorReason.INVALID, refused(sealed(vectors)));
     }
@@ -121,7 +122,7 @@ final class SessionTokenTest {
         var status =
                 assertThrows(
                         StatusRuntimeException.class,
-                        () -> Token.read(cut, CLUSTER, GroupId.FIRST));
+                        () -> SessionTokenState.read(cut, CLUSTER, GroupId.FIRST));
         assertEquals(Status.Code.INVALID_ARGUMENT, status.getStatus().getCode());
     }
 
@@ -133,7 +134,7 @@ final class SessionTokenTest {
                         .addGroups(GroupFloor.newBuilder().setGroup(2).setRead(4))
                         .addVectors(
                                 VectorFloor.newBuilder().setKeyspace("carts").putCounters("n1", 3));
-        Token token = Token.read(sealed(before), CLUSTER, GroupId.FIRST);
+        SessionTokenState token = SessionTokenState.read(sealed(before), CLUSTER, GroupId.FIRST);
         SessionFloors after = content(token.afterWrite(new Floor(0, 12)));
         assertEquals(before.getVectorsList(), after.getVectorsList());
         assertEquals(before.getGroups(1), after.getGroups(1));
@@ -144,23 +145,28 @@ final class SessionTokenTest {
     @Test
     void anEarlierEpochChangesNoFloor() {
         ByteString token = sealed(floors(2, 5, 9));
-        assertEquals(token, Token.read(token, CLUSTER, GroupId.FIRST).afterRead(new Floor(1, 99)));
-        assertEquals(token, Token.read(token, CLUSTER, GroupId.FIRST).afterWrite(new Floor(0, 0)));
+        assertEquals(
+                token,
+                SessionTokenState.read(token, CLUSTER, GroupId.FIRST).afterRead(new Floor(1, 99)));
+        assertEquals(
+                token,
+                SessionTokenState.read(token, CLUSTER, GroupId.FIRST).afterWrite(new Floor(0, 0)));
     }
 
     @Test
-    void theServerDemandsAndAddsWhatTheClientsRulesDo() {
+    void serverAndClientComputeTheSameFloors() {
         for (long seed = 0; seed < 300; seed++) {
             var random = new SplittableRandom(seed);
             Floors client = Floors.NONE;
-            Token server = Token.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST);
+            SessionTokenState server =
+                    SessionTokenState.read(ByteString.EMPTY, CLUSTER, GroupId.FIRST);
             for (int i = 0; i < 10; i++) {
                 var place = new Place(CLUSTER, 3, 1 + random.nextLong(50));
                 var floor = new Floor(3, place.revision());
                 boolean isRead = random.nextBoolean();
                 client = isRead ? client.afterRead(place) : client.afterWrite(place);
                 ByteString next = isRead ? server.afterRead(floor) : server.afterWrite(floor);
-                server = Token.read(next, CLUSTER, GroupId.FIRST);
+                server = SessionTokenState.read(next, CLUSTER, GroupId.FIRST);
                 GroupFloor group = content(next).getGroups(0);
                 assertEquals(
                         client.groups().get(Floors.FIRST_GROUP),
@@ -170,12 +176,12 @@ final class SessionTokenTest {
                 asked.add(Guarantee.values()[random.nextInt(4)]);
                 assertEquals(
                         new Floor(3, client.demand(Floors.FIRST_GROUP, asked)),
-                        server.demand(onTheWire(asked)),
+                        server.requiredFloor(onTheWire(asked)),
                         "seed " + seed);
             }
             assertEquals(
-                    server.demand(onTheWire(EnumSet.allOf(Guarantee.class))),
-                    server.demand(List.of()),
+                    server.requiredFloor(onTheWire(EnumSet.allOf(Guarantee.class))),
+                    server.requiredFloor(List.of()),
                     "none named is all");
         }
     }
@@ -203,7 +209,7 @@ final class SessionTokenTest {
                         return super.contains(guarantee);
                     }
                 };
-        Token token = Token.read(sealed(floors), CLUSTER, GroupId.FIRST);
+        SessionTokenState token = SessionTokenState.read(sealed(floors), CLUSTER, GroupId.FIRST);
         token.refuseOrderAfterGroups(asked);
         token.refuseOrderAfterRings(asked);
         assertEquals(3, searches.get());
@@ -212,12 +218,12 @@ final class SessionTokenTest {
     @Test
     void aFullTokenLosesTheFloorsOfEndedRingsButNotItsHighest() {
         var full = floors(0, 5, 9);
-        for (int ring = 2; ring < 2 + Token.VECTORS_MAX; ring++)
+        for (int ring = 2; ring < 2 + SessionTokenState.VECTORS_MAX; ring++)
             full.addRings(RingFloor.newBuilder().setGroup(ring));
-        Token token = Token.read(sealed(full), CLUSTER, new GroupId(30));
+        SessionTokenState token = SessionTokenState.read(sealed(full), CLUSTER, new GroupId(30));
         assertThrows(StatusRuntimeException.class, token::inRing);
 
-        Token left = token.without(group -> !group.isFirst() && group.value() != 3);
+        SessionTokenState left = token.without(group -> !group.isFirst() && group.value() != 3);
 
         SessionFloors after = content(left.withRing(0, left.inRing().toBuilder()));
         assertEquals(

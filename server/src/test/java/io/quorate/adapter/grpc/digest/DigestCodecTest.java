@@ -8,12 +8,12 @@ import com.google.protobuf.ByteString;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.command.Digest;
-import io.quorate.core.command.DigestReport.Said;
+import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage;
 import io.quorate.peer.v1.DigestSum;
-import io.quorate.replica.ReplicaHealth;
+import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.digest.DigestMessage;
 
 import org.junit.jupiter.api.Test;
@@ -26,15 +26,15 @@ class DigestCodecTest {
     private static final DigestCodec CODEC = new DigestCodec(new RaftCodec());
 
     @Test
-    void whatIsSaidArrives() throws MalformedMessage {
+    void digestReportsRoundTrip() throws MalformedMessage {
         List<PeerMessage> messages =
                 List.of(
-                        new DigestMessage(7, new Said.Comes(5, new Digest(-1, 2))),
-                        new DigestMessage(Long.MAX_VALUE, new Said.Damaged()),
+                        new DigestMessage(7, new Result.Computed(5, new Digest(-1, 2))),
+                        new DigestMessage(Long.MAX_VALUE, new Result.Corrupt()),
                         new DigestMessage(
                                 8,
-                                new Said.Damaged(
-                                        Optional.of(new Said.Comes(5, new Digest(-1, 2))))),
+                                new Result.Corrupt(
+                                        Optional.of(new Result.Computed(5, new Digest(-1, 2))))),
                         new RaftMessage.TimeoutNow(3));
         for (PeerMessage message : messages) {
             assertEquals(message, CODEC.decode(CODEC.encode(GroupId.FIRST, message)));
@@ -42,7 +42,7 @@ class DigestCodecTest {
     }
 
     @Test
-    void everyHealthArrives() throws MalformedMessage {
+    void everyHealthValueRoundTrips() throws MalformedMessage {
         for (ReplicaHealth health : ReplicaHealth.values()) {
             var report = new ReplicaHealth.Report(health);
             assertEquals(report, CODEC.decode(CODEC.encode(GroupId.FIRST, report)));
@@ -50,7 +50,7 @@ class DigestCodecTest {
     }
 
     @Test
-    void whatCanStandForNothingIsRefused() {
+    void malformedMessagesAreRefused() {
         refuses(io.quorate.peer.v1.DigestMessage.newBuilder().setIndex(1).build());
         refuses(sum(7, DigestSum.newBuilder().setDigest(ByteString.copyFrom(new byte[15]))));
         refuses(sum(7, DigestSum.newBuilder().setDigest(ByteString.copyFrom(new byte[17]))));

@@ -11,7 +11,7 @@ import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.RingPetition;
-import io.quorate.replica.node.Petition;
+import io.quorate.replica.node.RingChangeRequest;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,16 +28,16 @@ final class DynamoCodecTest {
                         new RingChange.Follow(),
                         new RingChange.Joined(0),
                         new RingChange.Left(7))) {
-            var petition = new Petition(change);
+            var petition = new RingChangeRequest(change);
             assertEquals(petition, codec.decode(codec.encode(new GroupId(2), petition)));
         }
     }
 
     @Test
-    void anEmptyPetitionOrLetterIsMalformed() {
+    void anEmptyPetitionOrMessageIsMalformed() {
         var petition = PeerMessage.newBuilder().setPetition(RingPetition.getDefaultInstance());
-        var letter = PeerMessage.newBuilder().setLetter(ByteString.EMPTY);
+        var envelope = PeerMessage.newBuilder().setLetter(ByteString.EMPTY);
         assertThrows(MalformedMessage.class, () -> codec.decode(petition.build()));
-        assertThrows(MalformedMessage.class, () -> codec.decode(letter.build()));
+        assertThrows(MalformedMessage.class, () -> codec.decode(envelope.build()));
     }
 }

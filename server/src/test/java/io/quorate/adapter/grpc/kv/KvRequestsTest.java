@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.call.CallListener;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
-import io.quorate.core.command.Objection;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.session.Floor;
-import io.quorate.replica.Standing;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** A request is validated before it becomes a command, because an invalid one is its caller's fault. */
+/**
+ * A request is validated before it becomes a command, because an invalid one is its caller's fault.
+ */
 final class KvRequestsTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -42,9 +44,9 @@ final class KvRequestsTest {
 
     private final KvRequests requests =
             new KvRequests(
-                    new KeyspaceNames(_ -> {}, new Failures(new PeerDirectory()), _ -> none()),
-                    new Headers(
-                            new Identity(
+                    new KeyspaceResolver(_ -> {}, new GrpcErrors(new PeerDirectory()), _ -> none()),
+                    new ResponseHeaders(
+                            new LocalNodeInfo(
                                     7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "")));
 
     private static Optional<io.quorate.core.command.Keyspace> none() {
@@ -67,15 +69,15 @@ final class KvRequestsTest {
 
     /** Otherwise a session would not see a write that was reported as done. */
     @Test
-    void anErrorThatSaysDoneHasAReceipt() {
+    void anErrorWithOutcomeDoneHasAReceipt() {
         var write = requests.put(1, put(RequestContext.newBuilder()).build());
-        var standing = new Standing(3, new Floor(2, 17));
-        var done = write.refusal(new Objection.AnswerNotKept(), standing, CallListener.NOBODY);
+        var standing = new ReplicaPosition(3, new Floor(2, 17));
+        var done = write.refusal(new Rejection.ResponseNotCached(), standing, CallListener.NO_OP);
         ErrorDetail detail = PipelineFailures.of(done).getDetail();
         assertEquals(OperationOutcome.DONE, detail.getOutcome());
         assertEquals(17, detail.getReceipt().getRevision());
         assertEquals(2, detail.getReceipt().getEpoch());
-        var notDone = write.refusal(new Objection.UnknownLease(1), standing, CallListener.NOBODY);
+        var notDone = write.refusal(new Rejection.UnknownLease(1), standing, CallListener.NO_OP);
         assertEquals(false, PipelineFailures.of(notDone).getDetail().hasReceipt());
     }
 
@@ -84,13 +86,13 @@ final class KvRequestsTest {
     void theOutcomeOfAnotherKindOfWriteIsRefused() {
         var numbered =
                 RequestContext.newBuilder().setClientId(1).setSequence(5).setLowestUnanswered(1);
-        var refused = new Outcome.Refused(new Objection.OtherChange(5));
+        var refused = new Outcome.Refused(new Rejection.SequenceReused(5));
         var put = new Outcome.Put(3);
         var deleted = new Outcome.Deleted(3, 1);
-        assertEquals(put, requests.put(1, put(numbered).build()).judged(put));
-        assertEquals(refused, requests.put(1, put(numbered).build()).judged(deleted));
+        assertEquals(put, requests.put(1, put(numbered).build()).validate(put));
+        assertEquals(refused, requests.put(1, put(numbered).build()).validate(deleted));
         var delete = DeleteRequest.newBuilder().setKey(KEY).setContext(numbered).build();
-        assertEquals(refused, requests.delete(1, delete).judged(put));
+        assertEquals(refused, requests.delete(1, delete).validate(put));
 
         var onePut =
                 Txn.newBuilder()
@@ -99,9 +101,9 @@ final class KvRequestsTest {
         var txn =
                 requests.txn(
                         1, TxnRequest.newBuilder().setTxn(onePut).setContext(numbered).build());
-        assertEquals(succeeded(put), txn.judged(succeeded(put)));
+        assertEquals(succeeded(put), txn.validate(succeeded(put)));
         for (Outcome other : List.of(put, succeeded(), succeeded(deleted), succeeded(put, put))) {
-            assertEquals(refused, txn.judged(other));
+            assertEquals(refused, txn.validate(other));
         }
     }
 

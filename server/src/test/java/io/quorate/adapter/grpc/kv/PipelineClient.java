@@ -24,19 +24,19 @@ final class PipelineClient extends ServerCallStreamObserver<PipelineResponse> {
     boolean hasCompleted;
     boolean isReady = true;
     boolean isCancelled;
-    private int asked;
+    private int requested;
 
     PipelineClient(Pipelines pipelines) {
         requests = pipelines.open(this);
     }
 
     void sends(PipelineOperation... operations) {
-        asked--;
+        requested--;
         requests.onNext(PipelineRequest.newBuilder().addAllOperations(List.of(operations)).build());
     }
 
-    boolean isAskedForMore() {
-        return asked > 0;
+    boolean isMoreRequested() {
+        return requested > 0;
     }
 
     boolean isEnded() {
@@ -103,7 +103,7 @@ final class PipelineClient extends ServerCallStreamObserver<PipelineResponse> {
 
     @Override
     public void request(int count) {
-        asked += count;
+        requested += count;
     }
 
     @Override

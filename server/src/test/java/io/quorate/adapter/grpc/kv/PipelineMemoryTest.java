@@ -5,19 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.access.KeyspaceNames;
-import io.quorate.adapter.grpc.access.PipelineTurns;
+import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
-import io.quorate.replica.Failure;
+import io.quorate.replica.api.Failure;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PipelineOperation;
@@ -36,7 +36,7 @@ final class PipelineMemoryTest {
     private static final int VALUE_BYTES = 100_000;
 
     private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
-    private final PipelineTurns turns = new PipelineTurns();
+    private final FakeReplica turns = new FakeReplica();
     private final CallMemory memory = CallMemory.of(64 << 20, 64 << 20);
     private final Pipelines pipelines = pipelines();
 
@@ -44,26 +44,28 @@ final class PipelineMemoryTest {
         var state = new KeyValueMachine(new MemoryStore());
         turns.drive(state);
         var headers =
-                new Headers(
-                        new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
-        var failures = new Failures(new PeerDirectory());
-        var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
+                new ResponseHeaders(
+                        new LocalNodeInfo(
+                                7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
+        var failures = new GrpcErrors(new PeerDirectory());
+        var names =
+                new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
         var reads =
                 new ViewReads(
-                        names, headers, failures, loop::add, memory.answers(), memory.reads());
+                        names, headers, failures, loop::add, memory.responses(), memory.reads());
         return new Pipelines(
                 loop::add,
                 turns,
                 names,
                 headers,
                 failures,
-                new PastGets(reads),
-                CallListener.NOBODY,
+                new HistoricalGets(reads),
+                CallListener.NO_OP,
                 memory);
     }
 
     @Test
-    void nothingIsKeptOfWhatWasAnswered() {
+    void completedOperationsHoldNoMemory() {
         var client = new PipelineClient(pipelines);
         client.sends(put(), put(), get(), getFirst());
         goOn();
@@ -83,7 +85,7 @@ final class PipelineMemoryTest {
     }
 
     @Test
-    void whatIsDoneForAClientThatIsGoneIsNotKept() {
+    void resultsForAClientThatIsGoneAreDropped() {
         var client = new PipelineClient(pipelines);
         client.sends(put());
         goOn();
@@ -101,7 +103,7 @@ final class PipelineMemoryTest {
 
     /** As when a linearizable get waits for its round, and eventual ones are served at once. */
     @Test
-    void laterResultsLeaveRoomForAGetThatIsServedLast() {
+    void laterResultsLeaveCapacityForAGetThatIsServedLast() {
         var client = new PipelineClient(pipelines);
         client.sends(put());
         goOn();
@@ -120,7 +122,7 @@ final class PipelineMemoryTest {
 
     private void assertNothingIsHeld() {
         assertEquals(0, memory.requests().held());
-        assertEquals(0, memory.answers().held());
+        assertEquals(0, memory.responses().held());
     }
 
     private void goOn() {

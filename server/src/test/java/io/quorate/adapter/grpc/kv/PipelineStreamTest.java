@@ -6,24 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
-import io.quorate.adapter.grpc.access.KeyspaceNames;
-import io.quorate.adapter.grpc.access.PipelineTurns;
+import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.Failure;
-import io.quorate.replica.snapshot.MemoryStates;
-import io.quorate.replica.snapshot.StateShelf;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorReason;
@@ -49,24 +49,26 @@ final class PipelineStreamTest {
     private static final int MIB = 1 << 20;
 
     private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
-    private final PipelineTurns turns = new PipelineTurns();
-    private StateShelf shelf;
+    private final FakeReplica turns = new FakeReplica();
+    private StateDirectories shelf;
     private KeyValueMachine state;
     private Pipelines pipelines;
 
     @BeforeEach
     void start() throws IOException {
         var states = new MemoryStates(1);
-        shelf = StateShelf.open(states, states);
+        shelf = StateDirectories.open(states, states);
         state = new KeyValueMachine(shelf.live());
         turns.drive(state);
         var headers =
-                new Headers(
-                        new Identity(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
-        var failures = new Failures(new PeerDirectory());
-        var names = new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name));
+                new ResponseHeaders(
+                        new LocalNodeInfo(
+                                7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", ""));
+        var failures = new GrpcErrors(new PeerDirectory());
+        var names =
+                new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
-        AnswerRoom room = memory.answers();
+        ResponseBudget room = memory.responses();
         var reads = new ViewReads(names, headers, failures, loop::add, room, memory.reads());
         pipelines =
                 new Pipelines(
@@ -75,8 +77,8 @@ final class PipelineStreamTest {
                         names,
                         headers,
                         failures,
-                        new PastGets(reads),
-                        CallListener.NOBODY,
+                        new HistoricalGets(reads),
+                        CallListener.NO_OP,
                         memory);
     }
 
@@ -116,7 +118,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void aPastReadHasItsPlaceToo() {
+    void aHistoricalReadKeepsItsOrderToo() {
         var client = new PipelineClient(pipelines);
         var first =
                 RequestContext.newBuilder().setLevel(ConsistencyLevel.AT_REVISION).setAtRevision(1);
@@ -126,7 +128,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void whatBreaksARuleFailsAlone() {
+    void anInvalidOperationFailsAlone() {
         var client = new PipelineClient(pipelines);
         client.sends(
                 put("a", "1"),
@@ -167,7 +169,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void whatAnotherMemberMightDoIsTheLastOfItsStream() {
+    void aRetryableFailureEndsTheStream() {
         var client = new PipelineClient(pipelines);
         client.sends(put("a", "1"), get("a"), put("b", "1"), put("c", "1"), get("c"));
         turns.turn();
@@ -181,7 +183,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void whatNobodyKnowsIsSaidOfEachAndTheRestIsNotDone() {
+    void unknownOutcomesAreReportedPerOperationAndTheRestIsNotDone() {
         var client = new PipelineClient(pipelines);
         client.sends(put("a", "1"), put("b", "1"), get("c"));
         turns.failure = Optional.of(new Failure.OutcomeUnknown("the leader stepped down"));
@@ -191,9 +193,9 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void overloadIsAnsweredForTheOperationThatMetIt() {
+    void overloadIsReportedForTheOperationThatMetIt() {
         var client = new PipelineClient(pipelines);
-        turns.roomFor = 2;
+        turns.capacity = 2;
         client.sends(put("a", "1"), put("b", "1"), put("c", "1"), put("d", "1"));
         goOn();
         assertEquals(List.of("done", "done", "OVERLOADED"), client.results());
@@ -204,7 +206,7 @@ final class PipelineStreamTest {
 
     /** The client retries the first write, which would then overwrite the second. */
     @Test
-    void whatIsOnItsWayBehindARefusedWriteIsNotDone() {
+    void writesInFlightAfterARefusedWriteAreNotDone() {
         var client = new PipelineClient(pipelines);
         turns.refusesNext = true;
         client.sends(put("k", "1"), put("k", "2"));
@@ -215,9 +217,12 @@ final class PipelineStreamTest {
         assertEquals(0, state.revision());
     }
 
-    /** The outcome of the first write is unknown, so a later leadership must not do the second before it. */
+    /**
+     * The outcome of the first write is unknown, so a later leadership must not do the second
+     * before it.
+     */
     @Test
-    void nothingIsDoneBehindAWriteWhoseLeadershipIsOver() {
+    void nothingIsDoneAfterAWriteWhoseLeadershipEnded() {
         var client = new PipelineClient(pipelines);
         client.sends(put("k", "1"));
         turns.loseLeadership();
@@ -230,7 +235,7 @@ final class PipelineStreamTest {
 
     /** A retried operation could take effect after its successors. */
     @Test
-    void whatTheLogObjectsToIsNoMatterOfTime() {
+    void aRejectionByTheStateMachineIsNotRetryable() {
         var client = new PipelineClient(pipelines);
         client.sends(numbered(register(Command.Order.ANY), 1_500), put("k", "2"));
         goOn();
@@ -238,7 +243,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void aClientsWriteThatComesBeforeItsTurnIsTheLastOfItsStream() {
+    void aWriteThatSkipsASequenceEndsTheStream() {
         var client = new PipelineClient(pipelines);
         client.sends(numbered(register(Command.Order.BY_SEQUENCE), 2));
         goOn();
@@ -250,32 +255,32 @@ final class PipelineStreamTest {
     void nothingIsReadBeyondTheBoundOfUnansweredOperations() {
         var client = new PipelineClient(pipelines);
         int batches = 0;
-        while (client.isAskedForMore()) {
+        while (client.isMoreRequested()) {
             client.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX));
             batches++;
         }
         assertEquals(
-                PipelineStream.UNANSWERED_OPERATIONS_MAX / PipelineStream.BATCH_OPERATIONS_MAX,
+                PipelineStream.PENDING_OPERATIONS_MAX / PipelineStream.BATCH_OPERATIONS_MAX,
                 batches);
         goOn();
-        assertTrue(client.isAskedForMore());
+        assertTrue(client.isMoreRequested());
     }
 
     @Test
     void nothingIsReadBeyondTheBoundOfUnansweredBytes() {
         var client = new PipelineClient(pipelines);
         int batches = 0;
-        while (client.isAskedForMore()) {
+        while (client.isMoreRequested()) {
             client.sends(put("k", "x".repeat(MIB)));
             batches++;
         }
-        assertEquals(PipelineStream.UNANSWERED_BYTES_MAX / MIB, batches);
+        assertEquals(PipelineStream.PENDING_BYTES_MAX / MIB, batches);
         goOn();
-        assertTrue(client.isAskedForMore());
+        assertTrue(client.isMoreRequested());
     }
 
     @Test
-    void whatAClientDoesNotTakeIsNotLookedUp() {
+    void getsWaitWhileTheClientDoesNotRead() {
         var client = new PipelineClient(pipelines);
         client.sends(put("large", "x".repeat(MIB)));
         goOn();
@@ -286,7 +291,7 @@ final class PipelineStreamTest {
         client.sends(put("behind", "1"), get("behind"));
         goOn();
         assertEquals(1 + 4, client.results().size(), "four MiB and no more");
-        assertFalse(client.isAskedForMore());
+        assertFalse(client.isMoreRequested());
         assertEquals(1, state.revision(), "a write waits for the reads before it");
 
         client.isReady = true;
@@ -297,7 +302,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void aClientThatTakesNothingHoldsUpNoOther() {
+    void aClientThatDoesNotReadBlocksNoOther() {
         var slow = new PipelineClient(pipelines);
         var other = new PipelineClient(pipelines);
         slow.isReady = false;
@@ -305,7 +310,7 @@ final class PipelineStreamTest {
         other.sends(put("k", "1"), get("k"));
         goOn();
         assertEquals(List.of("done", "k=1"), other.results());
-        assertFalse(slow.isAskedForMore());
+        assertFalse(slow.isMoreRequested());
     }
 
     @Test
@@ -319,7 +324,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void whatIsNotInTheLogWhenItsClientGoesIsDropped() {
+    void writesNotYetLoggedAreDroppedWhenTheClientLeaves() {
         var client = new PipelineClient(pipelines);
         client.sends(put("k", "1"), get("k"), put("k", "2"));
         client.isCancelled = true;
@@ -330,7 +335,7 @@ final class PipelineStreamTest {
     }
 
     @Test
-    void thereAreNoMoreStreamsThanMayBe() {
+    void theNumberOfStreamsIsLimited() {
         var first = new PipelineClient(pipelines);
         for (int i = 1; i < Pipelines.STREAMS_MAX; i++) new PipelineClient(pipelines);
         assertEquals(ErrorReason.OVERLOADED, new PipelineClient(pipelines).end().getReason());

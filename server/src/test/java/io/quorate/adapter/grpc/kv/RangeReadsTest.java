@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.quorate.adapter.grpc.access.KeyspaceNames;
-import io.quorate.adapter.grpc.access.PipelineTurns;
+import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
-import io.quorate.adapter.grpc.access.ServedState;
+import io.quorate.adapter.grpc.access.ServiceFixture;
 import io.quorate.adapter.grpc.access.ViewReads;
-import io.quorate.adapter.grpc.call.Asker;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.call.Headers;
-import io.quorate.adapter.grpc.memory.AnswerRoom;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.OpenReads;
-import io.quorate.adapter.grpc.peer.Identity;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
@@ -46,15 +46,17 @@ class RangeReadsTest {
     private static final int OTHER_VIEWS = 200;
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-    private final PipelineTurns turns = new PipelineTurns();
-    private final Failures failures = new Failures(new PeerDirectory());
+    private final FakeReplica turns = new FakeReplica();
+    private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     private final ViewReads views =
             new ViewReads(
-                    new KeyspaceNames(turns::post, failures, name -> state.keyspaces().named(name)),
-                    new Headers(new Identity(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
+                    new KeyspaceResolver(
+                            turns::post, failures, name -> state.keyspaces().named(name)),
+                    new ResponseHeaders(
+                            new LocalNodeInfo(1, new NodeId("n1"), 1, "", "", "", "raft", "")),
                     failures,
                     Runnable::run,
-                    new AnswerRoom(Long.MAX_VALUE, () -> 0, System::nanoTime),
+                    new ResponseBudget(Long.MAX_VALUE, () -> 0, System::nanoTime),
                     new OpenReads());
     private final RangeReads ranges = new RangeReads(views);
 
@@ -67,12 +69,12 @@ class RangeReadsTest {
                             Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.wrap(new byte[VALUE_BYTES]));
             turns.apply(CommandCodec.encode(put));
         }
-        Asker nobody = Asker.of(new Caller(), failures);
+        FailureCallback nobody = FailureCallback.of(new Caller(), failures);
         for (int i = 0; i < OTHER_VIEWS; i++) {
             views.begin(ReadLevel.EVENTUAL, "", nobody, (_, _, _) -> {});
         }
         turns.turn();
-        assertTrue(views.isCrowded());
+        assertTrue(views.isUnderPressure());
     }
 
     @Test
@@ -97,7 +99,7 @@ class RangeReadsTest {
 
     /** More than may be open at once. */
     @Test
-    void aSortedRangeThatHasEndedMakesRoomForAnother() {
+    void aFinishedSortedRangeFreesItsSlot() {
         for (int i = 0; i < 10; i++) {
             var leaver = new Caller();
             begin(RangeOrder.RANGE_ORDER_DESCENDING, leaver);
@@ -110,7 +112,7 @@ class RangeReadsTest {
     /** At a member that has capacity for its view, and would keep it for a while. */
     @Test
     void aRangeEndsWithItsCall() {
-        var served = new ServedState();
+        var served = new ServiceFixture();
         var call = new FakeCall<RangeResponse>();
         call.stopReading();
         new RangeReads(served.reads).begin(RangeRequest.getDefaultInstance(), call);

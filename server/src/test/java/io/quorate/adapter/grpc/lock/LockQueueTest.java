@@ -14,7 +14,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.KeyValueView;
+import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.v1.Fence;
 
@@ -37,7 +37,7 @@ class LockQueueTest {
     }
 
     @Test
-    void placesAreHadInTheOrderInWhichTheyWereTaken() {
+    void placesAreOrderedByCreation() {
         long third = enter(QUEUE, 0x300, ANY);
         long first = enter(QUEUE, 0x100, ANY);
         long second = enter(QUEUE, 0x200, ANY);
@@ -70,7 +70,7 @@ class LockQueueTest {
     }
 
     @Test
-    void aCandidateSaysWhatItSaysWithoutLosingItsPlace() {
+    void aCandidateKeepsItsPlaceWhenItChangesItsValue() {
         long created = enter(QUEUE, 1, Optional.of(Bytes.utf8("one")));
         long written = machine.revision();
         enter(QUEUE, 1, Optional.of(Bytes.utf8("one")));
@@ -84,7 +84,10 @@ class LockQueueTest {
         }
     }
 
-    /** Covers a name that is a prefix of another, and keys that have more than a lease's number after the name. */
+    /**
+     * Covers a name that is a prefix of another, and keys that have more than a lease's number
+     * after the name.
+     */
     @Test
     void onlyItsOwnPlacesAreInAQueue() {
         enter(queue("jobs/a"), 1, ANY);
@@ -154,15 +157,15 @@ class LockQueueTest {
 
     private long enter(LockQueue queue, long lease, Optional<Bytes> value) {
         if (!machine.leases().contains(lease)) apply(new Command.GrantLease(lease, 1L << 40));
-        return LockCommands.entered(apply(LockCommands.enter(queue, lease, value))).orElse(0);
+        return LockCommands.enqueued(apply(LockCommands.enqueue(queue, lease, value))).orElse(0);
     }
 
     @Test
-    void aPlaceThatIsGivenUpSaysTheRevisionThatThatMade() {
+    void leavingTheQueueReportsItsRevision() {
         long created = enter(QUEUE, 1, ANY);
-        var left = apply(LockCommands.leave(1, place(1, created)));
+        var left = apply(LockCommands.dequeue(1, place(1, created)));
         assertEquals(created + 1, LockCommands.revision(left));
-        var said = apply(LockCommands.leave(1, place(1, created)));
+        var said = apply(LockCommands.dequeue(1, place(1, created)));
         assertEquals(created + 1, LockCommands.revision(said), "it changed nothing");
     }
 
@@ -174,7 +177,7 @@ class LockQueueTest {
     }
 
     private boolean leave(long lease, long created) {
-        return LockCommands.left(apply(LockCommands.leave(1, place(lease, created))));
+        return LockCommands.dequeued(apply(LockCommands.dequeue(1, place(lease, created))));
     }
 
     private Outcome apply(Command command) {

@@ -10,23 +10,23 @@ import io.quorate.core.Bytes;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.paxos.PaxosMessage;
-import io.quorate.core.paxos.PaxosMessage.Accept;
-import io.quorate.core.paxos.PaxosMessage.Accepted;
-import io.quorate.core.paxos.PaxosMessage.Poll;
-import io.quorate.core.paxos.PaxosMessage.PollReply;
-import io.quorate.core.paxos.PaxosMessage.Prepare;
-import io.quorate.core.paxos.PaxosMessage.Promise;
-import io.quorate.core.paxos.PaxosMessage.ReadIndex;
-import io.quorate.core.paxos.PaxosMessage.ReadIndexReply;
-import io.quorate.core.paxos.PaxosMessage.Refused;
-import io.quorate.core.paxos.PaxosMessage.Removed;
-import io.quorate.core.paxos.PaxosMessage.TakeOver;
-import io.quorate.core.paxos.PaxosMessage.Values;
-import io.quorate.core.paxos.PaxosMessage.Want;
-import io.quorate.core.paxos.Run;
-import io.quorate.core.paxos.Span;
-import io.quorate.core.paxos.Vote;
+import io.quorate.core.paxos.message.PaxosMessage;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndex;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndexReply;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.message.PaxosMessage.Removed;
+import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.VoteRun;
+import io.quorate.core.paxos.synod.Vote;
 
 import org.junit.jupiter.api.Test;
 
@@ -40,14 +40,14 @@ class PaxosCodecTest {
 
     @Test
     void everyKindOfMessageSurvivesTheWire() throws MalformedMessage {
-        var span = new Span(7, 8);
+        var span = new SlotRange(7, 8);
         List<Entry> values = List.of(Entry.noOp(5, 7), Entry.command(4, 8, Bytes.utf8("c")));
         List<PaxosMessage> all =
                 List.of(
                         new Poll(0),
                         new PollReply(1, true, 2, 3),
                         new Prepare(1, 2, 3),
-                        new Promise(1, 2, 3, List.of(new Run(span, new Vote(5, 4))), true),
+                        new Promise(1, 2, 3, List.of(new VoteRun(span, new Vote(5, 4))), true),
                         new Accept(6, values, 1, 2, 3, 4),
                         new Accept(6, List.of(), 0, 0, 0, 0),
                         new Accepted(6, List.of(span), 1, 2, 3, 4),
@@ -67,9 +67,10 @@ class PaxosCodecTest {
     }
 
     @Test
-    void whatHasNoFormIsRefused() {
+    void aMalformedMessageIsRefused() {
         var garbage = new Entry(new LogId(2, 1), Entry.Kind.MEMBERSHIP, Bytes.utf8("nobody"));
-        List<Span> tooMany = Collections.nCopies(PaxosCodec.ITEMS_MAX + 1, new Span(1, 1));
+        List<SlotRange> tooMany =
+                Collections.nCopies(PaxosCodec.ITEMS_MAX + 1, new SlotRange(1, 1));
         var poll = codec.encode(GroupId.FIRST, new Poll(1));
         for (var bad :
                 List.of(

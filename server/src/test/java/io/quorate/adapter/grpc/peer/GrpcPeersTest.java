@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.raft.RaftCodec;
-import io.quorate.adapter.grpc.transport.OneLoop;
+import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Footing;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.LostDiskGuard;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,14 +19,17 @@ import org.junit.jupiter.api.Timeout;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The members of a log, as it may hold them: an earlier version admitted addresses that nobody can dial. */
+/**
+ * The members of a log, as it may hold them: an earlier version admitted addresses that nobody can
+ * dial.
+ */
 class GrpcPeersTest {
 
     /** Nobody says hello, and this node does not lead. */
-    private static final class Deaf implements Arrivals {
+    private static final class Deaf implements ReplicaMailbox {
 
         @Override
-        public void post(Arrival arrival) {
+        public void post(ReplicaInput arrival) {
             throw new AssertionError(arrival.toString());
         }
 
@@ -39,10 +42,11 @@ class GrpcPeersTest {
     @Test
     @Timeout(60)
     void aMemberThatNobodyCanDialIsLeftAloneAndTheOthersAreDialled() throws InterruptedException {
-        var oneLoop = new OneLoop();
+        var oneLoop = new TestEventLoop();
         EventLoop loop = oneLoop.loop;
         var self =
-                new Identity(1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft", "");
+                new LocalNodeInfo(
+                        1, new NodeId("n1"), 1, "127.0.0.1:1", "127.0.0.1:2", "", "raft", "");
         var peers =
                 new GrpcPeers(
                         loop,
@@ -51,8 +55,13 @@ class GrpcPeersTest {
                         () -> 2,
                         new RaftCodec(),
                         (_, _) -> Optional.empty(),
-                        new Belonging(self.node(), new Footing.Sure(), Members.NONE, 0, _ -> {}),
-                        PeerListener.NOBODY,
+                        new LostDiskGuard(
+                                self.node(),
+                                new DataDirStatus.Confirmed(),
+                                Members.NONE,
+                                0,
+                                _ -> {}),
+                        PeerListener.NO_OP,
                         new TreeMap<>());
         var members = new TreeMap<NodeId, String>();
         members.put(new NodeId("n1"), "127.0.0.1:2");
@@ -65,8 +74,8 @@ class GrpcPeersTest {
                     loop.submit(
                                     () -> {
                                         peers.connect(Members.ofVoters(members));
-                                        peers.met(new NodeId("n6"), "kv_6:7201");
-                                        peers.met(new NodeId("n7"), "[::1]:1");
+                                        peers.onHello(new NodeId("n6"), "kv_6:7201");
+                                        peers.onHello(new NodeId("n7"), "[::1]:1");
                                         return peers.linked();
                                     })
                             .sync()

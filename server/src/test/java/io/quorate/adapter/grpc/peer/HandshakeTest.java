@@ -8,7 +8,7 @@ import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineStatus.Role;
 import io.quorate.core.engine.Member;
-import io.quorate.core.engine.Member.Standing;
+import io.quorate.core.engine.Member.Suffrage;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.Members.Phase;
 import io.quorate.peer.v1.Hello;
@@ -38,7 +38,7 @@ final class HandshakeTest {
 
     private Handshake handshake(NodeId self, long incarnation, long clusterId) {
         var identity =
-                new Identity(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
+                new LocalNodeInfo(clusterId, self, incarnation, "h:1", "h:2", "0.1.0", "raft", "");
         return new Handshake(identity, () -> status, () -> clusterVersion, this::meet, _ -> false);
     }
 
@@ -49,8 +49,8 @@ final class HandshakeTest {
 
     /** The same, where the log says by which data directory n2 is known, or does not. */
     private static EngineStatus committedUpTo(long index, OptionalLong n2s) {
-        var n1 = new Member(N1, "h:1", OptionalLong.of(11), Standing.VOTER, Standing.VOTER);
-        var n2 = new Member(N2, "h:2", n2s, Standing.VOTER, Standing.VOTER);
+        var n1 = new Member(N1, "h:1", OptionalLong.of(11), Suffrage.VOTER, Suffrage.VOTER);
+        var n2 = new Member(N2, "h:2", n2s, Suffrage.VOTER, Suffrage.VOTER);
         var members = new Members(Phase.SETTLED, List.of(n1, n2), List.of(new NodeId("n9")));
         return new EngineStatus(
                 Role.FOLLOWER, 1, Optional.of(N2), index, 5, new TreeMap<>(), members, 5);
@@ -91,7 +91,10 @@ final class HandshakeTest {
         assertEquals("", objectionTo(old));
     }
 
-    /** This node was added after it, or has lost its record of the peers, but the log has the incarnation. */
+    /**
+     * This node was added after it, or has lost its record of the peers, but the log has the
+     * incarnation.
+     */
     @Test
     void aMemberThatLostItsDiskIsRefusedByANodeThatNeverMetIt() {
         status = committedUpTo(5, OptionalLong.of(22));
@@ -111,7 +114,7 @@ final class HandshakeTest {
     }
 
     @Test
-    void whoeverIsNotOfThisClusterIsRefused() {
+    void aNodeOutsideThisClusterIsRefused() {
         assertTrue(
                 objectionTo(hello -> hello.setClusterId(8)).contains("cluster 0000000000000007"));
         assertTrue(objectionTo(hello -> hello.setFrom("n1")).contains("two nodes have the id"));

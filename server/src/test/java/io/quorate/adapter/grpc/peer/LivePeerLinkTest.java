@@ -6,7 +6,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.transport.OneLoop;
+import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -14,8 +14,8 @@ import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Footing;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ final class LivePeerLinkTest {
     /** What a frame counts as, whatever it holds. */
     private static final int FRAME_BYTES = 2 << 20;
 
-    private final OneLoop loop = new OneLoop();
+    private final TestEventLoop loop = new TestEventLoop();
     private final BlockingQueue<PeerFrame> frames = new LinkedBlockingQueue<>();
     private final BlockingQueue<StreamObserver<PeerWelcome>> streams = new LinkedBlockingQueue<>();
     private Server peer;
@@ -71,7 +71,7 @@ final class LivePeerLinkTest {
                         .addService(new Peer())
                         .build()
                         .start();
-        var places = new Whereabouts();
+        var places = new PeerAddresses();
         places.loggedAt(Address.parse("127.0.0.1:" + peer.getPort()));
         NodeId self = new NodeId("n1");
         link =
@@ -83,7 +83,8 @@ final class LivePeerLinkTest {
                         loop.loop,
                         Hello::getDefaultInstance,
                         new PeerDirectory(),
-                        new Belonging(self, new Footing.Sure(), Members.NONE, 0, _ -> {}));
+                        new LostDiskGuard(
+                                self, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}));
         loop.run(link::open);
     }
 
@@ -100,7 +101,7 @@ final class LivePeerLinkTest {
     }
 
     @Test
-    void whatWasSentMakesRoomForMore() throws InterruptedException {
+    void sentFramesFreeCapacityForMore() throws InterruptedException {
         awaitUp();
         for (int i = 0; i < 20; i++) {
             loop.run(

@@ -17,8 +17,8 @@ import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Footing;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +49,7 @@ final class MovedPeerTest {
     private final EventLoop loop = group.next();
     private final List<Server> servers = new ArrayList<>();
     private final BlockingQueue<Address> found = new LinkedBlockingQueue<>();
-    private final Whereabouts places = new Whereabouts();
+    private final PeerAddresses places = new PeerAddresses();
     private final PeerLink link =
             new PeerLink(
                     new NodeId("n2"),
@@ -59,14 +59,19 @@ final class MovedPeerTest {
                     loop,
                     Hello::getDefaultInstance,
                     new PeerDirectory(0, new Finding()),
-                    new Belonging(new NodeId("n1"), new Footing.Sure(), Members.NONE, 0, _ -> {}));
+                    new LostDiskGuard(
+                            new NodeId("n1"),
+                            new DataDirStatus.Confirmed(),
+                            Members.NONE,
+                            0,
+                            _ -> {}));
 
     /** Is notified on the loop when the peer has answered. */
     private final class Finding implements PeerListener {
 
         @Override
         public void connected(NodeId peer, boolean isConnected) {
-            if (isConnected) found.add(link.foundAt().orElseThrow());
+            if (isConnected) found.add(link.connectedAddress().orElseThrow());
         }
 
         @Override
@@ -158,7 +163,12 @@ final class MovedPeerTest {
         onLoop(link::open);
         assertEquals(before, found.take());
         onLoop(() -> link.useLoggedAddress(now));
-        onLoop(() -> assertEquals(before, link.foundAt().orElseThrow(), "it may move later"));
+        onLoop(
+                () ->
+                        assertEquals(
+                                before,
+                                link.connectedAddress().orElseThrow(),
+                                "it may move later"));
         onLoop(() -> link.moveTo(now));
         assertEquals(now, found.take());
     }
@@ -176,7 +186,7 @@ final class MovedPeerTest {
         onLoop(
                 () -> {
                     link.moveTo(wrong);
-                    assertEquals(Optional.of(before), link.foundAt());
+                    assertEquals(Optional.of(before), link.connectedAddress());
                 });
     }
 

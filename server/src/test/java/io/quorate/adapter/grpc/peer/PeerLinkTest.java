@@ -15,8 +15,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Footing;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.LostDiskGuard;
 import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class PeerLinkTest {
 
     @Test
     @Timeout(60)
-    void aPeerWhoseNameIsUnknownIsHeardOfOnTheLoop() throws InterruptedException {
+    void aDnsFailureIsHandledOnTheLoop() throws InterruptedException {
         var group =
                 new MultiThreadIoEventLoopGroup(
                         1,
@@ -60,11 +60,12 @@ class PeerLinkTest {
         log.addAppender(threads);
         Level level = log.getLevel();
         log.setLevel(Level.INFO);
-        var places = new Whereabouts();
+        var places = new PeerAddresses();
         places.loggedAt(Address.parse(UNKNOWN));
         try {
             NodeId n1 = new NodeId("n1");
-            var belonging = new Belonging(n1, new Footing.Sure(), Members.NONE, 0, _ -> {});
+            var belonging =
+                    new LostDiskGuard(n1, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {});
             var link =
                     new PeerLink(
                             new NodeId("n2"),

@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc.peer;
 
-import static io.quorate.replica.Underway.NOTHING;
+import static io.quorate.replica.api.InFlightStats.NONE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,13 +17,13 @@ import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerMessage;
 import io.quorate.peer.v1.PeerWelcome;
-import io.quorate.replica.Arrival;
-import io.quorate.replica.Arrivals;
-import io.quorate.replica.Belonging;
-import io.quorate.replica.Footing;
-import io.quorate.replica.ReplicaStatus;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
-import io.quorate.replica.node.OnlyGroup;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.LostDiskGuard;
+import io.quorate.replica.node.SingleGroupMailboxes;
 
 import org.junit.jupiter.api.Test;
 
@@ -39,17 +39,19 @@ final class PeerServiceTest {
     private static final NodeId N2 = new NodeId("n2");
 
     /** What the replica receives, except for the hellos. */
-    private final List<Arrival> heard = new ArrayList<>();
+    private final List<ReplicaInput> heard = new ArrayList<>();
 
     private final PeerService service =
-            new PeerService(peers(N1, 11, new Footing.Sure()), new OnlyGroup(new Replica()));
+            new PeerService(
+                    peers(N1, 11, new DataDirStatus.Confirmed()),
+                    new SingleGroupMailboxes(new Replica()));
     private final FakeCall<PeerWelcome> call = new FakeCall<>();
     private final StreamObserver<PeerFrame> stream = service.exchange(call);
 
-    private final class Replica implements Arrivals {
+    private final class Replica implements ReplicaMailbox {
         @Override
-        public void post(Arrival arrival) {
-            if (!(arrival instanceof Arrival.Met)) heard.add(arrival);
+        public void post(ReplicaInput arrival) {
+            if (!(arrival instanceof ReplicaInput.PeerConnected)) heard.add(arrival);
         }
 
         @Override
@@ -58,14 +60,14 @@ final class PeerServiceTest {
         }
     }
 
-    private record Known(ReplicaStatus status) implements Arrivals {
+    private record Known(ReplicaStatus status) implements ReplicaMailbox {
         @Override
-        public void post(Arrival arrival) {
+        public void post(ReplicaInput arrival) {
             throw new AssertionError("nobody leads: " + arrival);
         }
     }
 
-    private static GrpcPeers peers(NodeId self, long incarnation, Footing footing) {
+    private static GrpcPeers peers(NodeId self, long incarnation, DataDirStatus footing) {
         var status =
                 new EngineStatus(
                         EngineStatus.Role.FOLLOWER,
@@ -77,18 +79,18 @@ final class PeerServiceTest {
                         Members.NONE);
         return new GrpcPeers(
                 new EmbeddedChannel().eventLoop(),
-                new Identity(7, self, incarnation, "h:1", "", "", "raft", ""),
-                new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NOTHING)),
+                new LocalNodeInfo(7, self, incarnation, "h:1", "", "", "raft", ""),
+                new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NONE)),
                 () -> ClusterVersion.NEWEST,
                 new RaftCodec(),
                 (_, _) -> Optional.empty(),
-                new Belonging(self, footing, Members.NONE, 0, _ -> {}),
-                PeerListener.NOBODY,
+                new LostDiskGuard(self, footing, Members.NONE, 0, _ -> {}),
+                PeerListener.NO_OP,
                 new TreeMap<>());
     }
 
     private static PeerFrame hello() {
-        Handshake atN2 = peers(N2, 22, new Footing.Sure()).handshake();
+        Handshake atN2 = peers(N2, 22, new DataDirStatus.Confirmed()).handshake();
         return PeerFrame.newBuilder().setHello(atN2.helloTo(N1)).build();
     }
 
@@ -101,12 +103,12 @@ final class PeerServiceTest {
     }
 
     @Test
-    void aPeerWhoseStreamBreaksOrEndsIsSaidToBeGoneOnce() {
+    void aPeerWhoseStreamBreaksOrEndsIsReportedGoneOnce() {
         stream.onNext(hello());
         assertEquals(List.of(), heard);
         stream.onError(Status.CANCELLED.asRuntimeException());
         stream.onError(Status.CANCELLED.asRuntimeException());
-        assertEquals(List.of(new Arrival.PeerClosed(N2)), heard);
+        assertEquals(List.of(new ReplicaInput.PeerClosed(N2)), heard);
 
         var next = new FakeCall<PeerWelcome>();
         StreamObserver<PeerFrame> again = service.exchange(next);
@@ -126,7 +128,7 @@ final class PeerServiceTest {
         stream.onNext(malformed());
         stream.onError(Status.CANCELLED.asRuntimeException());
         assertEquals(List.of(), heard);
-        assertEquals(1, next.answers.size());
+        assertEquals(1, next.responses.size());
     }
 
     @Test
@@ -134,18 +136,18 @@ final class PeerServiceTest {
         stream.onNext(hello());
         stream.onNext(malformed());
         assertEquals(Status.Code.INVALID_ARGUMENT, call.failure.orElseThrow().getCode());
-        assertEquals(List.of(new Arrival.PeerClosed(N2)), heard);
+        assertEquals(List.of(new ReplicaInput.PeerClosed(N2)), heard);
         stream.onNext(ping(1));
-        assertEquals(1, call.answers.size());
+        assertEquals(1, call.responses.size());
     }
 
     @Test
-    void nobodyIsHeardBeforeAHello() {
+    void noMessageIsAcceptedBeforeAHello() {
         stream.onNext(malformed());
         assertEquals(Status.Code.INVALID_ARGUMENT, call.failure.orElseThrow().getCode());
         stream.onNext(hello());
         assertEquals(List.of(), heard);
-        assertEquals(List.of(), call.answers);
+        assertEquals(List.of(), call.responses);
     }
 
     /** Otherwise the responses to a peer that reads nothing would fill the memory. */
@@ -155,17 +157,19 @@ final class PeerServiceTest {
         stream.onNext(ping(1));
         call.stopReading();
         stream.onNext(ping(2));
-        call.readOn();
+        call.resumeReading();
         stream.onNext(ping(3));
-        assertEquals(List.of(0L, 1L, 3L), call.answers.stream().map(PeerWelcome::getPong).toList());
+        assertEquals(
+                List.of(0L, 1L, 3L), call.responses.stream().map(PeerWelcome::getPong).toList());
     }
 
     /** Not even what would end the stream of a node that does. */
     @Test
-    void aNodeThatLostItsDiskHearsNoMessages() {
+    void aNodeThatLostItsDiskIgnoresMessages() {
         var shut =
                 new PeerService(
-                        peers(N1, 12, new Footing.Refused(N2)), new OnlyGroup(new Replica()));
+                        peers(N1, 12, new DataDirStatus.Refused(N2)),
+                        new SingleGroupMailboxes(new Replica()));
         StreamObserver<PeerFrame> unheard = shut.exchange(call);
         unheard.onNext(hello());
         unheard.onNext(malformed());

@@ -9,8 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorate.adapter.grpc.call.Failures;
-import io.quorate.adapter.grpc.transport.Answers;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
@@ -68,7 +68,7 @@ final class ExpiredWriteFilterTest {
                         () -> within(9).put(PutRequest.getDefaultInstance()));
 
         assertEquals(
-                OperationOutcome.NOT_DONE, Failures.detail(Failures.rpc(refusal)).getOutcome());
+                OperationOutcome.NOT_DONE, GrpcErrors.detail(GrpcErrors.rpc(refusal)).getOutcome());
         assertEquals(0, served.get());
     }
 
@@ -86,13 +86,13 @@ final class ExpiredWriteFilterTest {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> responses) {
             served.incrementAndGet();
-            Answers.send(responses, PutResponse.getDefaultInstance());
+            Responses.send(responses, PutResponse.getDefaultInstance());
         }
 
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> responses) {
             served.incrementAndGet();
-            Answers.send(responses, GetResponse.getDefaultInstance());
+            Responses.send(responses, GetResponse.getDefaultInstance());
         }
     }
 }

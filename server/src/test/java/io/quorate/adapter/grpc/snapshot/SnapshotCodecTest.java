@@ -36,8 +36,8 @@ class SnapshotCodecTest {
                 new Manifest(new LogId(3, 70), 50, List.of(new SnapshotFile("CURRENT", 16, ID)));
         return Stream.of(
                 new SnapshotMessage.Offer(manifest),
-                new SnapshotMessage.Underway(ID),
-                new SnapshotMessage.Want(ID, 3, 1L << 40, 1 << 18),
+                new SnapshotMessage.Busy(ID),
+                new SnapshotMessage.ChunkRequest(ID, 3, 1L << 40, 1 << 18),
                 new SnapshotMessage.Chunk(ID, 3, 1L << 40, -7, Bytes.utf8("content")),
                 new SnapshotMessage.Ended(ID, SnapshotMessage.Outcome.HELD),
                 new SnapshotMessage.Ended(ID, SnapshotMessage.Outcome.FAILED),
@@ -74,7 +74,7 @@ class SnapshotCodecTest {
 
     @ParameterizedTest
     @MethodSource("malformed")
-    void refusesWhatStandsForNoMessage(io.quorate.peer.v1.SnapshotMessage.Builder message) {
+    void malformedMessagesAreRefused(io.quorate.peer.v1.SnapshotMessage.Builder message) {
         var wire =
                 io.quorate.peer.v1.PeerMessage.newBuilder()
                         .setGroup(1)

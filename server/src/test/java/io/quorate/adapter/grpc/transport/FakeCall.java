@@ -10,7 +10,7 @@ import java.util.Optional;
 /** A call whose client reads, waits and leaves when the test says so. */
 public final class FakeCall<T> extends ServerCallStreamObserver<T> {
 
-    public final List<T> answers = new ArrayList<>();
+    public final List<T> responses = new ArrayList<>();
     public Optional<Status> failure = Optional.empty();
     public boolean isCompleted;
     public int requested;
@@ -24,7 +24,7 @@ public final class FakeCall<T> extends ServerCallStreamObserver<T> {
         isReady = false;
     }
 
-    public void readOn() {
+    public void resumeReading() {
         isReady = true;
         onReady.run();
     }
@@ -35,9 +35,9 @@ public final class FakeCall<T> extends ServerCallStreamObserver<T> {
     }
 
     @Override
-    public void onNext(T answer) {
+    public void onNext(T response) {
         requireOpen();
-        answers.add(answer);
+        responses.add(response);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class KeepAliveTest {
 
     private static Server start(KeepAlive keepAlive) throws IOException {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        return keepAlive.on(NettyServerBuilder.forAddress(address)).build().start();
+        return keepAlive.applyTo(NettyServerBuilder.forAddress(address)).build().start();
     }
 
     /** A connection that has said hello, and says no more unless it is told to. */
@@ -78,7 +78,7 @@ final class KeepAliveTest {
     }
 
     @Test
-    void aClientMayAskAgainAndAgainWithoutACall() throws IOException {
+    void aClientMayPingRepeatedlyWithoutACall() throws IOException {
         Server server = start(new KeepAlive(LONG, LONG, SHORTEST));
         try (var client = new Client(server)) {
             for (int i = 0; i < 10; i++) {
@@ -103,7 +103,7 @@ final class KeepAliveTest {
 
     /** The Java client pings every 10 s, and so does a member that forwards calls. */
     @Test
-    void clientsMayAskAsOftenAsTheyDo() {
-        assertTrue(KeepAlive.USUAL.between().compareTo(Duration.ofSeconds(10)) < 0);
+    void thePingIntervalOfClientsIsPermitted() {
+        assertTrue(KeepAlive.DEFAULT.pingIntervalMin().compareTo(Duration.ofSeconds(10)) < 0);
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.quorate.adapter.grpc.access.ServedState;
+import io.quorate.adapter.grpc.access.ServiceFixture;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
@@ -23,7 +23,7 @@ final class WatchStreamTest {
 
     private static final String KEY = "k";
 
-    private final ServedState served = new ServedState();
+    private final ServiceFixture served = new ServiceFixture();
     private final WatchService service =
             new WatchService(
                     served.turns,
@@ -31,8 +31,8 @@ final class WatchStreamTest {
                     served.failures,
                     served.names,
                     served.watches,
-                    served.answers,
-                    new WireEvents(1 << 20));
+                    served.responseBudget,
+                    new WireEventCache(1 << 20));
     private final FakeCall<WatchResponse> call = new FakeCall<>();
 
     @BeforeEach
@@ -48,7 +48,7 @@ final class WatchStreamTest {
     }
 
     private List<String> seen() {
-        return call.answers.stream()
+        return call.responses.stream()
                 .flatMap(response -> response.getEventsList().stream())
                 .map(event -> event.getKv().getValue().toStringUtf8())
                 .toList();
@@ -79,21 +79,21 @@ final class WatchStreamTest {
         put("1");
         put("2");
         assertEquals(List.of(), seen());
-        call.readOn();
+        call.resumeReading();
         served.settle();
         assertEquals(List.of("1", "2"), seen());
     }
 
     @Test
-    void aWatchWaitsForRoomForItsAnswers() {
+    void aWatchWaitsForTheResponseBudget() {
         served.settle();
-        served.answers.sent(1 << 20);
+        served.responseBudget.sent(1 << 20);
         served.unreadBytes = 1 << 20;
         put("1");
-        served.pass(10);
+        served.advanceTime(10);
         assertEquals(List.of(), seen());
         served.unreadBytes = 0;
-        served.pass(10);
+        served.advanceTime(10);
         assertEquals(List.of("1"), seen());
     }
 

@@ -1,0 +1,321 @@
+package io.quorate.verify.linearizability;
+
+import io.quorate.verify.Operation;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Searches for an order of a {@link Problem}'s operations that its model allows, as Wing and Gong
+ * do: it takes any operation that no other one must precede, continues with the rest, and undoes
+ * the choice if that fails. The calls and returns form a linked list, from which the search removes
+ * the operations that it has placed. The next operation is one whose call stands before the first
+ * return in the list. Lowe's addition: the search remembers each combination of placed operations
+ * and state, and tries it only once.
+ *
+ * <p>An operation that changes nothing goes first if it can. Waiting would gain nothing, so the
+ * search never undoes that choice. The search does not try an operation that leaves a state for
+ * ever while another operation still needs that state.
+ *
+ * <p>Open operations can wait for any time and need no place. The search tries them after the bound
+ * ones, and only right before an operation that needs them. Of equal open operations, the one that
+ * was invoked first goes first, because it could take the other's place. Without this rule, a
+ * history with many unknown outcomes could not be decided.
+ */
+final class Search<S> {
+
+    /** How a search ends. */
+    enum End {
+        FOUND,
+        NONE,
+        OUT_OF_STEPS
+    }
+
+    /** The placed operations, the resulting state, and the last operation if that was open. */
+    @SuppressWarnings("ArrayRecordComponent") // equals and hashCode read its elements
+    private record Configuration(long[] placed, Object state, int lastOpen) {
+
+        @Override
+        public boolean equals(Object object) {
+            return object instanceof Configuration(long[] others, Object otherState, int otherOpen)
+                    && lastOpen == otherOpen
+                    && Arrays.equals(placed, others)
+                    && state.equals(otherState);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * Arrays.hashCode(placed) + state.hashCode()) + lastOpen;
+        }
+    }
+
+    /** How many of the last operations of the longest order to keep. */
+    private static final int TAIL = 12;
+
+    private static final int HEAD = 0;
+
+    private final Model<S> model;
+    private final Problem problem;
+    private final long stepsMax;
+    private final int count;
+
+    // Events: 0 is the list's head, 2i + 1 the call of bound operation i, 2i + 2 its return.
+    private final int[] next;
+    private final int[] previous;
+
+    private final Readers<S> readers;
+    private final PlacedSet placedBound;
+    private final PlacedSet placedOpen;
+    private final int[] twins;
+    private final Set<Configuration> seen = new HashSet<>();
+
+    // The order so far: bound operation i as i, open operation i as ~i; and the state before each.
+    private final int[] order;
+    private final List<S> statesBefore = new ArrayList<>();
+    private int depth;
+    private int boundLeft;
+    private S state;
+    private long steps;
+
+    private int longest = -1;
+    private List<Operation> longestTail = List.of();
+    private S longestState;
+
+    Search(Model<S> model, Problem problem, long stepsMax) {
+        this.model = model;
+        this.problem = problem;
+        this.stepsMax = stepsMax;
+        count = problem.bound().size();
+        next = new int[2 * count + 1];
+        previous = new int[2 * count + 1];
+        link();
+        readers = new Readers<>(model, problem.bound());
+        placedBound = new PlacedSet(count);
+        placedOpen = new PlacedSet(problem.open().size());
+        twins = twins(problem.open());
+        order = new int[count + problem.open().size()];
+        boundLeft = count;
+        state = model.initial();
+        longestState = state;
+    }
+
+    private void link() {
+        List<Integer> events = new ArrayList<>(2 * count);
+        for (int event = 1; event <= 2 * count; event++) events.add(event);
+        events.sort(Comparator.comparingLong(this::time));
+        int last = HEAD;
+        for (int event : events) {
+            next[last] = event;
+            previous[event] = last;
+            last = event;
+        }
+        next[last] = HEAD;
+        previous[HEAD] = last;
+    }
+
+    private long time(int event) {
+        int operation = (event - 1) / 2;
+        return isCall(event)
+                ? problem.bound().get(operation).invoked()
+                : problem.bound().get(operation).completed();
+    }
+
+    private static boolean isCall(int event) {
+        return event % 2 == 1;
+    }
+
+    /** For each operation, the equal one before it; -1 if there is none. */
+    private static int[] twins(List<Operation> open) {
+        Map<Object, Integer> last = new HashMap<>();
+        int[] twins = new int[open.size()];
+        for (int i = 0; i < twins.length; i++) {
+            Integer before = last.put(open.get(i).invocation(), i);
+            twins[i] = before == null ? -1 : before;
+        }
+        return twins;
+    }
+
+    End run() {
+        int event = next[HEAD];
+        while (boundLeft > 0) {
+            if (steps > stepsMax) return End.OUT_OF_STEPS;
+            if (isCall(event)) {
+                int operation = (event - 1) / 2;
+                if (placeBound(operation)) event = next[HEAD];
+                else event = next[event];
+                continue;
+            }
+            int resumeOpen = 0;
+            while (!placeNextOpen(resumeOpen, time(event))) {
+                if (depth == 0) return End.NONE;
+                S after = state;
+                int undone = undo();
+                boolean wasForced = undone >= 0 && after.equals(state);
+                if (wasForced) {
+                    resumeOpen = twins.length;
+                    continue;
+                }
+                if (undone >= 0) {
+                    event = next[2 * undone + 1];
+                    resumeOpen = -1;
+                    break;
+                }
+                event = firstReturn();
+                resumeOpen = ~undone + 1;
+            }
+            if (resumeOpen >= 0) event = next[HEAD];
+        }
+        remember();
+        return End.FOUND;
+    }
+
+    private int firstReturn() {
+        int event = next[HEAD];
+        while (isCall(event)) event = next[event];
+        return event;
+    }
+
+    private boolean placeBound(int operation) {
+        Optional<S> after = stepped(operation);
+        if (after.isEmpty()) return false;
+        placedBound.add(operation);
+        if (!seen.add(configuration(after.get(), 0))) {
+            placedBound.remove(operation);
+            return false;
+        }
+        push(operation, after.get());
+        readers.placed(operation);
+        boundLeft--;
+        lift(2 * operation + 1);
+        lift(2 * operation + 2);
+        return true;
+    }
+
+    /**
+     * Places the first open operation, from a number on, that was called before a time and fits.
+     */
+    private boolean placeNextOpen(int from, long before) {
+        for (int i = from; i < twins.length; i++) {
+            Operation operation = problem.open().get(i);
+            if (operation.invoked() > before) return false;
+            if (placedOpen.contains(i)) continue;
+            if (twins[i] >= 0 && !placedOpen.contains(twins[i])) continue;
+            Optional<S> after = stepped(~i);
+            if (after.isEmpty() || after.get().equals(state)) continue;
+            placedOpen.add(i);
+            if (seen.add(configuration(after.get(), ~i))) {
+                push(~i, after.get());
+                return true;
+            }
+            placedOpen.remove(i);
+        }
+        return false;
+    }
+
+    /**
+     * The state after one more operation; empty if the operation does not fit or leads to a
+     * combination that was tried before.
+     */
+    private Optional<S> stepped(int next) {
+        steps++;
+        Optional<S> after = model.step(state, operation(next));
+        if (after.isPresent() && readers.areLeftBehind(state, after.get())) return Optional.empty();
+        boolean isAfterOpen = depth > 0 && order[depth - 1] < 0;
+        return isAfterOpen && after.isPresent() && couldPrecede(order[depth - 1], next, after.get())
+                ? Optional.empty()
+                : after;
+    }
+
+    /**
+     * Whether an open operation could as well have waited: the next operation also fits without it,
+     * and either hides its effect or has the same effect before it. The search tries the order in
+     * which it waits, too, and that is enough. Of two open operations that can be swapped, the
+     * first goes first.
+     */
+    private boolean couldPrecede(int open, int next, S after) {
+        steps++;
+        Optional<S> without = model.step(statesBefore.getLast(), operation(next));
+        if (without.isEmpty()) return false;
+        if (without.get().equals(after)) return true;
+        boolean mayBeSwapped = next >= 0 || ~next < ~open;
+        return mayBeSwapped
+                && model.step(without.get(), operation(open)).filter(after::equals).isPresent();
+    }
+
+    private Operation operation(int placed) {
+        return placed >= 0 ? problem.bound().get(placed) : problem.open().get(~placed);
+    }
+
+    private Configuration configuration(S reached, int lastOpen) {
+        long[] bound = placedBound.words();
+        long[] open = placedOpen.words();
+        long[] both = Arrays.copyOf(bound, bound.length + open.length);
+        System.arraycopy(open, 0, both, bound.length, open.length);
+        return new Configuration(both, reached, lastOpen);
+    }
+
+    private void push(int operation, S after) {
+        order[depth++] = operation;
+        statesBefore.add(state);
+        state = after;
+    }
+
+    /** Undoes the last choice, and returns it. */
+    private int undo() {
+        remember();
+        int operation = order[--depth];
+        state = statesBefore.removeLast();
+        if (operation >= 0) {
+            placedBound.remove(operation);
+            readers.waits(operation);
+            boundLeft++;
+            unlift(2 * operation + 2);
+            unlift(2 * operation + 1);
+        } else {
+            placedOpen.remove(~operation);
+        }
+        return operation;
+    }
+
+    private void lift(int event) {
+        next[previous[event]] = next[event];
+        previous[next[event]] = previous[event];
+    }
+
+    private void unlift(int event) {
+        next[previous[event]] = event;
+        previous[next[event]] = event;
+    }
+
+    private void remember() {
+        int placed = count - boundLeft;
+        if (placed <= longest) return;
+        longest = placed;
+        longestState = state;
+        List<Operation> tail = new ArrayList<>();
+        for (int i = Math.max(0, depth - TAIL); i < depth; i++) tail.add(operation(order[i]));
+        longestTail = tail;
+    }
+
+    /** How many steps the search has taken. */
+    long steps() {
+        return steps;
+    }
+
+    /** The end of the longest order that the search has found. */
+    List<Operation> longestTail() {
+        return longestTail;
+    }
+
+    /** The state after that order. */
+    S longestState() {
+        return longestState;
+    }
+}

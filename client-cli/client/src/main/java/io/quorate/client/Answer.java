@@ -1,8 +1,0 @@
-package io.quorate.client;
-
-/** The result of any call. It carries the response header of the member that served it. */
-interface Answer {
-
-    /** The response header. */
-    Header header();
-}

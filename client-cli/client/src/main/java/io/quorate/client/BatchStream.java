@@ -1,0 +1,302 @@
+package io.quorate.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Input;
+import io.quorate.client.core.Piped;
+import io.quorate.client.core.PipelineEffect;
+import io.quorate.client.core.PipelineInput;
+import io.quorate.client.core.PipelineMachine;
+import io.quorate.client.core.Reason;
+import io.quorate.client.core.Sent;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineFailure;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PipelineResult;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A stream that carries operations in batches. It drives a {@link PipelineMachine} over gRPC.
+ * Operations that are submitted during one task of the event loop leave together after it, as soon
+ * as the stream can take them. Runs on the event loop.
+ */
+final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
+
+    private static final PipelineInput<BatchedCall<?, ?, ?>> WRITABLE =
+            new PipelineInput.Writable<>();
+    private static final String CUT_SHORT = "the stream ended";
+
+    private final ClientContext core;
+    private final GroupContext group;
+    private final RouteCheck routeCheck;
+    private final PipelineMachine<BatchedCall<?, ?, ?>> machine;
+    private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
+    private Optional<Stream> stream = Optional.empty();
+    private long armedForNanos = Long.MAX_VALUE;
+    private boolean isGathering;
+    private boolean hasWritten;
+    private boolean isElsewhere;
+    private boolean waits;
+
+    /**
+     * A pipe that opens its stream when something is submitted.
+     *
+     * @param kind decides where its streams go
+     */
+    BatchStream(GroupContext group, CallKind kind) {
+        this.core = group.core();
+        this.group = group;
+        this.routeCheck = new RouteCheck(core.routes());
+        this.machine = new PipelineMachine<>(group.routing(), kind);
+    }
+
+    void submit(Piped<BatchedCall<?, ?, ?>> piped) {
+        step(System.nanoTime(), new PipelineInput.Submitted<>(piped));
+        if (isGathering) return;
+        isGathering = true;
+        core.executeLater(this::gathered);
+    }
+
+    private void gathered() {
+        isGathering = false;
+        write();
+    }
+
+    /** Sends batches as long as the stream can take them and operations wait. */
+    private void write() {
+        boolean hasSent = true;
+        while (hasSent && stream.isPresent() && stream.get().call.isReady()) {
+            hasSent = step(System.nanoTime(), WRITABLE);
+        }
+    }
+
+    GroupContext group() {
+        return group;
+    }
+
+    /** Whether a new call should take another stream, because it would wait here. */
+    boolean isStuck() {
+        return machine.isStuck();
+    }
+
+    void giveUp(Piped<BatchedCall<?, ?, ?>> piped) {
+        step(System.nanoTime(), new PipelineInput.GivenUp<>(piped));
+    }
+
+    void expired(long nowNanos, Piped<BatchedCall<?, ?, ?>> piped) {
+        var effects = machine.step(nowNanos, new PipelineInput.Expired<>(piped));
+        if (machine.isStuck()) stream.ifPresent(silent -> silent.failed(nowNanos));
+        carryOut(nowNanos, effects, PipelineResult.getDefaultInstance());
+    }
+
+    void close() {
+        step(System.nanoTime(), new PipelineInput.Closed<>());
+        core.wheel().disarm(timer);
+        stopWaiting();
+    }
+
+    private void stopWaiting() {
+        if (waits) group.waiting().remove(this);
+        waits = false;
+    }
+
+    @Override
+    public void leaderFound() {
+        step(System.nanoTime(), new PipelineInput.LeaderFound<>());
+    }
+
+    @Override
+    public void elapsed(long nowNanos) {
+        armedForNanos = Long.MAX_VALUE;
+        step(nowNanos, new PipelineInput.Elapsed<>());
+        arm(nowNanos);
+    }
+
+    /** Carries out the machine's effects. Returns whether it sent something. */
+    private boolean step(long nowNanos, PipelineInput<BatchedCall<?, ?, ?>> input) {
+        return carryOut(
+                nowNanos, machine.step(nowNanos, input), PipelineResult.getDefaultInstance());
+    }
+
+    private boolean carryOut(
+            long nowNanos,
+            List<PipelineEffect<BatchedCall<?, ?, ?>>> effects,
+            PipelineResult result) {
+        boolean hasSent = false;
+        arm(nowNanos);
+        for (PipelineEffect<BatchedCall<?, ?, ?>> effect : effects) {
+            carryOut(nowNanos, effect, result);
+            hasSent |= effect instanceof PipelineEffect.Send;
+        }
+        return hasSent;
+    }
+
+    private void carryOut(
+            long nowNanos, PipelineEffect<BatchedCall<?, ?, ?>> effect, PipelineResult result) {
+        if (effect instanceof PipelineEffect.Open<BatchedCall<?, ?, ?>> open) {
+            open(nowNanos, open.to());
+        } else if (effect instanceof PipelineEffect.Send<BatchedCall<?, ?, ?>> send) {
+            stream.orElseThrow().send(send.batch());
+        } else if (effect instanceof PipelineEffect.Finish) {
+            stream.orElseThrow().call.halfClose();
+        } else if (effect instanceof PipelineEffect.Abandon) {
+            stream.ifPresent(Stream::abandon);
+        } else if (effect instanceof PipelineEffect.Wait) {
+            group.waiting().add(this);
+            waits = true;
+        } else if (effect instanceof PipelineEffect.WakeWaiting) {
+            group.wakeWaiting();
+        } else if (effect instanceof PipelineEffect.Succeed<BatchedCall<?, ?, ?>> success) {
+            success.operation().succeeded(result);
+        } else if (effect instanceof PipelineEffect.Fail<BatchedCall<?, ?, ?>> fail) {
+            if (fail.failure().reason() == Reason.DEADLINE_PASSED) {
+                stream.ifPresent(silent -> silent.link.resolveAgain(nowNanos));
+            }
+            fail.operation().failed(fail.failure());
+        } else {
+            throw new IllegalStateException("no way to carry out " + effect);
+        }
+    }
+
+    /** Sets the timer, but never to a later time. If it fires too early, nothing is due. */
+    private void arm(long nowNanos) {
+        long due = machine.dueNanos();
+        if (due >= armedForNanos) return;
+        armedForNanos = due;
+        core.wheel().arm(timer, nowNanos, due);
+    }
+
+    private void open(long nowNanos, Endpoint to) {
+        stopWaiting();
+        isElsewhere = hasWritten;
+        Link link = core.links(to).forPipes(nowNanos);
+        link.isReady(nowNanos);
+        // The stream outlasts the call that happens to open it.
+        Context.ROOT.run(() -> open(nowNanos, link));
+    }
+
+    private void open(long nowNanos, Link link) {
+        var opened = new Stream(link);
+        stream = Optional.of(opened);
+        opened.begin(nowNanos);
+    }
+
+    /** One stream. */
+    private final class Stream extends ClientCall.Listener<PipelineResponse> {
+
+        private final Link link;
+        private final ClientCall<PipelineRequest, PipelineResponse> call;
+        private long beganNanos;
+
+        Stream(Link link) {
+            var method = KvGrpc.getPipelineMethod();
+            this.link = link;
+            this.call = link.channel().newCall(method, CallOptions.DEFAULT);
+        }
+
+        void failed(long nowNanos) {
+            link.failed(group, beganNanos, nowNanos);
+        }
+
+        void begin(long nowNanos) {
+            beganNanos = nowNanos;
+            call.start(this, group.leadersHeaders(nowNanos));
+            call.request(1);
+        }
+
+        void send(List<BatchedCall<?, ?, ?>> batch) {
+            var request = PipelineRequest.newBuilder();
+            for (BatchedCall<?, ?, ?> each : batch) {
+                request.addOperations(
+                        isElsewhere ? each.linearizableOperation() : each.operation());
+                hasWritten |= !each.operation().hasGet();
+            }
+            call.sendMessage(request.build());
+        }
+
+        void abandon() {
+            link.resolveAgain(System.nanoTime());
+            call.cancel("given up by the caller", null);
+        }
+
+        private boolean isOld() {
+            return stream.isEmpty() || stream.get() != this;
+        }
+
+        @Override
+        public void onReady() {
+            if (!isOld()) write();
+        }
+
+        @Override
+        public void onMessage(PipelineResponse response) {
+            if (isOld()) return;
+            long now = System.nanoTime();
+            for (PipelineResult result : response.getResultsList()) {
+                var effects = machine.step(now, input(result));
+                if (result.hasFailure()) failed(now);
+                carryOut(now, effects, result);
+            }
+            call.request(1);
+            write();
+        }
+
+        /**
+         * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
+         * thread.
+         */
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            core.execute(() -> closed(status, trailers));
+        }
+
+        private void closed(Status status, Metadata trailers) {
+            if (isOld()) return;
+            stream = Optional.empty();
+            long now = System.nanoTime();
+            var effects = machine.step(now, ending(status, trailers));
+            failed(now);
+            carryOut(now, effects, PipelineResult.getDefaultInstance());
+        }
+    }
+
+    private PipelineInput<BatchedCall<?, ?, ?>> input(PipelineResult result) {
+        return switch (result.getResultCase()) {
+            case PUT -> answered(result.getPut().getHeader());
+            case DELETE -> answered(result.getDelete().getHeader());
+            case TXN -> answered(result.getTxn().getHeader());
+            case GET -> answered(result.getGet().getHeader());
+            case FAILURE -> {
+                PipelineFailure failure = result.getFailure();
+                yield new PipelineInput.Refused<>(
+                        ErrorDecoder.refused(
+                                failure.getDetail(), failure.getMessage(), routeCheck::learns));
+            }
+            case RESULT_NOT_SET ->
+                    new PipelineInput.Refused<>(
+                            ErrorDecoder.protocolBroken("a result of an unknown kind"));
+        };
+    }
+
+    private PipelineInput<BatchedCall<?, ?, ?>> answered(ResponseHeader header) {
+        core.routing().met(header.getClusterId());
+        return new PipelineInput.Answered<>(header.getNode());
+    }
+
+    private PipelineInput<BatchedCall<?, ?, ?>> ending(Status status, Metadata trailers) {
+        if (status.isOk()) return new PipelineInput.Broken<>(CUT_SHORT);
+        Input why = ErrorDecoder.read(status, trailers, Sent.MAYBE, routeCheck::learns);
+        if (why instanceof Input.Refused refused) return new PipelineInput.Ended<>(refused);
+        if (why instanceof Input.Broken broken) return new PipelineInput.Broken<>(broken.message());
+        throw new IllegalStateException("no failure: " + why);
+    }
+}

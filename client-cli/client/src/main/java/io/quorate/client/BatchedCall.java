@@ -1,0 +1,126 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Piped;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineResult;
+import io.quorate.v1.RequestContext;
+
+/** A call on a stream of batches. Runs on the client's event loop. */
+final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWheel.Task {
+
+    private static final Failure WRONG_RESULT =
+            new Failure(
+                    Outcome.UNKNOWN,
+                    Reason.PROTOCOL_BROKEN,
+                    "the result of another operation",
+                    LeaderHint.NONE);
+
+    private final ClientContext core;
+    private final BatchStream pipe;
+    private final KvMethod<Q, R, T> verb;
+    private final PipelineOperation operation;
+    private final Piped<BatchedCall<?, ?, ?>> piped;
+    private final Completion<? super T> completion;
+    private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
+    private boolean isAdmitted;
+
+    BatchedCall(
+            ClientContext core,
+            BatchStream pipe,
+            CallKind kind,
+            KvMethod<Q, R, T> verb,
+            Q request,
+            long deadlineNanos,
+            Completion<? super T> completion) {
+        this.core = core;
+        this.pipe = pipe;
+        this.verb = verb;
+        this.operation = verb.operation(request);
+        this.completion = completion;
+        int bytes = operation.getSerializedSize();
+        this.piped = new Piped<>(this, kind, bytes, System.nanoTime(), deadlineNanos);
+    }
+
+    @Override
+    public void begin() {
+        core.execute(this);
+    }
+
+    @Override
+    public void run() {
+        if (core.isClosed()) {
+            completion.failed(KvException.of(Call.CLIENT_IS_CLOSED));
+        } else if (Requests.isTooLarge(operation)) {
+            completion.failed(Requests.tooLarge(operation));
+        } else if (!core.tryAdmit()) {
+            completion.failed(KvException.of(Call.TOO_MANY_CALLS));
+        } else {
+            isAdmitted = true;
+            core.wheel().arm(timer, System.nanoTime(), piped.deadlineNanos());
+            pipe.submit(piped);
+        }
+    }
+
+    @Override
+    public void cancelFromOutside() {
+        if (!core.isClosed()) core.execute(this::cancel);
+    }
+
+    /** A call that was not admitted has ended. */
+    private void cancel() {
+        if (isAdmitted) pipe.giveUp(piped);
+    }
+
+    @Override
+    public void elapsed(long nowNanos) {
+        pipe.expired(nowNanos, piped);
+    }
+
+    /** Ends this call with all others on its stream. */
+    void closeStream() {
+        pipe.close();
+    }
+
+    PipelineOperation operation() {
+        return operation;
+    }
+
+    /**
+     * The same for a member that may lack the writes of an earlier stream. A get reads the latest
+     * state there, unless it asks for a past one.
+     */
+    PipelineOperation linearizableOperation() {
+        RequestContext asked = operation.getGet().getContext();
+        boolean isOfNow = !operation.hasGet() || asked.getLevel() == ConsistencyLevel.AT_REVISION;
+        if (isOfNow) return operation;
+        var latest = RequestContext.newBuilder().setKeyspace(asked.getKeyspace());
+        var get = operation.getGet().toBuilder().setContext(latest);
+        return PipelineOperation.newBuilder().setGet(get).build();
+    }
+
+    /** Its result has come, and is not a failure. */
+    void succeeded(PipelineResult result) {
+        end();
+        if (result.getResultCase() == verb.resultCase()) {
+            completion.succeeded(verb.reader().apply(verb.response().apply(result)));
+        } else {
+            completion.failed(KvException.of(WRONG_RESULT));
+        }
+    }
+
+    void failed(Failure failure) {
+        end();
+        completion.failed(KvException.of(failure));
+    }
+
+    private void end() {
+        core.wheel().disarm(timer);
+        core.callEnded();
+    }
+}

@@ -1,0 +1,108 @@
+package io.quorate.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/**
+ * Resolves host names past the JVM's DNS cache, so that a member that has moved is found soon. The
+ * JVM keeps the response for a name for 30 seconds, and a library must not change that for its
+ * whole process. But the JVM tells upper from lower case, and DNS does not (RFC 4343). So each
+ * second has its own spelling. For a name with too few letters, it asks the {@linkplain
+ * SystemLookup system} instead, once a second at most. Safe to share between threads.
+ */
+final class CacheBypassingResolver implements ClientContext.HostNames {
+
+    /**
+     * These letters give 31 other spellings, so each has expired from the JVM's cache when it comes
+     * again.
+     */
+    private static final int LETTERS_MAX = 5;
+
+    private static final int OTHER_SPELLINGS = (1 << LETTERS_MAX) - 1;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    /** Far more names than a client has in use. */
+    private static final int CACHED_MAX = 256;
+
+    private static final Pattern NAME = Pattern.compile("[^-:][^:]*");
+
+    private record CachedLookup(long second, List<InetAddress> addresses) {}
+
+    private final LongSupplier clock;
+    private final Function<String, List<InetAddress>> system;
+    private final Map<String, CachedLookup> lastLookups = new ConcurrentHashMap<>();
+
+    /**
+     * @param clock monotonic, in nanoseconds; the same for all clients of a process, because they
+     *     share the cache
+     */
+    CacheBypassingResolver(LongSupplier clock) {
+        this(clock, SystemLookup.GETENT::find);
+    }
+
+    CacheBypassingResolver(LongSupplier clock, Function<String, List<InetAddress>> system) {
+        this.clock = clock;
+        this.system = system;
+    }
+
+    @Override
+    public List<InetAddress> find(String host) throws UnknownHostException {
+        return List.of(InetAddress.getAllByName(host));
+    }
+
+    /** Falls back on the name as it was given, because some hosts files are case-sensitive. */
+    @Override
+    public List<InetAddress> findAnew(String host) throws UnknownHostException {
+        long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
+        List<InetAddress> found = isShortName(host) ? lookUpInSystem(host, second) : List.of();
+        if (!found.isEmpty()) return found;
+        try {
+            return find(spelled(host, 1 + Math.floorMod(second, OTHER_SPELLINGS)));
+        } catch (UnknownHostException unknown) {
+            return find(host);
+        }
+    }
+
+    /** An IPv4 address has no letters, and an IPv6 address has colons. */
+    private static boolean isShortName(String host) {
+        long letters = host.chars().filter(Character::isLetter).count();
+        return letters > 0 && letters < LETTERS_MAX && NAME.matcher(host).matches();
+    }
+
+    private List<InetAddress> lookUpInSystem(String host, long second) {
+        CachedLookup last = lastLookups.get(host);
+        if (last != null && last.second() == second) return last.addresses();
+        List<InetAddress> addresses = system.apply(host);
+        if (lastLookups.size() >= CACHED_MAX) lastLookups.clear();
+        lastLookups.put(host, new CachedLookup(second, addresses));
+        return addresses;
+    }
+
+    /**
+     * Each bit of the second flips the case of one letter. With fewer letters, a spelling lasts
+     * longer.
+     */
+    static String spelled(String host, long second) {
+        char[] name = host.toCharArray();
+        int bit = LETTERS_MAX;
+        for (int i = 0; i < name.length && bit > 0; i++) {
+            if (!Character.isLetter(name[i])) continue;
+            bit--;
+            if ((second >> bit & 1) == 1) name[i] = turned(name[i]);
+        }
+        return new String(name);
+    }
+
+    private static char turned(char letter) {
+        return Character.isUpperCase(letter)
+                ? Character.toLowerCase(letter)
+                : Character.toUpperCase(letter);
+    }
+}

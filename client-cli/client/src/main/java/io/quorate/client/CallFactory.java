@@ -1,0 +1,343 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Routing;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Creates the calls of a client with its options. The caller starts them. */
+final class CallFactory {
+
+    /** A larger request does not share a stream with others. */
+    private static final int SHARED_BYTES_MAX = 64 << 10;
+
+    private final ClientContext core;
+    private final RequestOptions options;
+    private final Optional<GroupRegistrations> registrations;
+    private final Optional<PipelineStreams> pipeline;
+
+    /**
+     * Whether all calls go to group 1 and have what they need there, so that none needs routing.
+     */
+    private final boolean isDirect;
+
+    /**
+     * @param registrations if present, it numbers each write
+     * @param pipeline if present, it takes all calls that can go through it
+     */
+    CallFactory(
+            ClientContext core,
+            RequestOptions options,
+            Optional<GroupRegistrations> registrations,
+            Optional<PipelineStreams> pipeline) {
+        this.pipeline = pipeline;
+        this.core = core;
+        this.options = options;
+        this.registrations = registrations;
+        this.isDirect =
+                options.group().orElse(0) == Groups.FIRST
+                        && (registrations.isEmpty() || registrations.get().inFirst().isPresent());
+    }
+
+    /** The same for a write that replaces what an earlier response knew. */
+    CallFactory replacing(KeyContext seen) {
+        if (seen.equals(KeyContext.NONE)) return this;
+        return new CallFactory(core, options.replacing(seen), registrations, pipeline);
+    }
+
+    LoopTask put(Bytes key, Bytes value, Completion<? super PutResult> completion) {
+        return put(key, value, KeyExpiry.NEVER, completion);
+    }
+
+    LoopTask put(
+            Bytes key, Bytes value, KeyExpiry expiry, Completion<? super PutResult> completion) {
+        return write(
+                KvMethod.PUT, context -> Requests.put(context, key, value, expiry), completion);
+    }
+
+    LoopTask get(Bytes key, Completion<? super GetResult> completion) {
+        return plain(readKind(), KvMethod.GET, context -> Requests.get(context, key), completion);
+    }
+
+    LoopTask siblings(Bytes key, Completion<? super Siblings> completion) {
+        return plain(
+                readKind(), KvMethod.SIBLINGS, context -> Requests.get(context, key), completion);
+    }
+
+    LoopTask delete(Keys keys, Completion<? super DeleteResult> completion) {
+        return write(KvMethod.DELETE, context -> Requests.delete(context, keys), completion);
+    }
+
+    LoopTask txn(Txn txn, Completion<? super TxnResult> completion) {
+        return write(KvMethod.TXN, context -> Requests.txn(context, txn), completion);
+    }
+
+    LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {
+        var gathered = new RangeCollector(counting(KvGrpc.getRangeMethod(), completion));
+        var call = pages(query, gathered);
+        gathered.cancelledBy(call::cancelFromOutside);
+        return call;
+    }
+
+    RangePages pages(RangeQuery query, Consumer<RangePage> seen) {
+        var pages = new RangePages(options.timeoutNanos());
+        pages.begin(pages(query, pages.sink(seen)));
+        return pages;
+    }
+
+    /** Reads a range whose pages a sink takes one by one. */
+    RoutedCall<RangeCall> pages(RangeQuery query, RangeCall.Sink sink) {
+        return ranged(Requests.range(options, query), sink);
+    }
+
+    LoopTask count(RangeQuery query, Completion<? super CountResult> completion) {
+        var request = Requests.count(options, query);
+        var counted = new RangeCounter(counting(KvGrpc.getRangeMethod(), completion));
+        return ranged(request, counted);
+    }
+
+    private RoutedCall<RangeCall> ranged(RangeRequest request, RangeCall.Sink sink) {
+        return new RoutedCall<>(
+                core,
+                options,
+                RoutingMode.GUESSED,
+                Optional.empty(),
+                leg -> new RangeCall(leg, fitted(request, leg), readKind(), sink),
+                sink::failed);
+    }
+
+    private RangeRequest fitted(RangeRequest request, GroupLeg leg) {
+        if (!leg.group().isRing()) return request;
+        return request.toBuilder().setContext(options.inRing(leg.deadlineNanos())).build();
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask write(
+            KvMethod<Q, R, T> verb,
+            Function<RequestContext, Q> request,
+            Completion<? super T> completion) {
+        if (registrations.isEmpty()) {
+            return plain(CallKind.WRITE, verb, request, completion);
+        }
+        if (!isDirect) {
+            var unused = request.apply(options.context()); // throws here, and not on the event loop
+        }
+        Completion<? super T> counting = counting(verb.method(), completion);
+        return routed(
+                RoutingMode.KNOWN,
+                registrations,
+                leg -> numbered(leg, verb, request, leg.ending(counting)),
+                counting);
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask numbered(
+            GroupLeg leg,
+            KvMethod<Q, R, T> verb,
+            Function<RequestContext, Q> request,
+            Completion<? super T> completion) {
+        Registration.Numbered numbered = leg.registration().orElseThrow().next(options.context());
+        try {
+            Completion<T> ending = numbered.ending(completion);
+            return made(leg, CallKind.WRITE_ONCE, verb, request.apply(numbered.context()), ending);
+        } catch (RuntimeException | Error notMade) {
+            numbered.drop();
+            throw notMade;
+        }
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask plain(
+            CallKind kind,
+            KvMethod<Q, R, T> verb,
+            Function<RequestContext, Q> requests,
+            Completion<? super T> completion) {
+        Q request = requests.apply(options.context());
+        Completion<? super T> counting = counting(verb.method(), completion);
+        Function<GroupLeg, LoopTask> maker =
+                leg -> {
+                    var ending = leg.ending(counting);
+                    if (pipeline.isPresent() || !leg.group().isRing()) {
+                        return made(leg, kind, verb, request, ending);
+                    }
+                    if (request instanceof DeleteRequest)
+                        return new RingDelete<>(leg, verb, options, requests, ending);
+                    Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
+                    return new RingCall<>(leg, kind, verb, timed, ending);
+                };
+        // In a pipeline a read waits for all that a write waits for, so it overtakes none.
+        return pipeline.isPresent()
+                ? routed(RoutingMode.KNOWN, registrations, maker, counting)
+                : routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> LoopTask made(
+            GroupLeg leg,
+            CallKind kind,
+            KvMethod<Q, R, T> verb,
+            Q request,
+            Completion<? super T> ending) {
+        long deadline = leg.deadlineNanos();
+        if (pipeline.isPresent()) {
+            return new BatchedCall<>(
+                    core, pipeline.get().of(leg), kind, verb, request, deadline, ending);
+        }
+        return mayShare(request)
+                ? new KvCall<>(leg.group(), kind, verb, request, deadline, ending)
+                : new UnaryCall<>(
+                        leg.group(),
+                        verb.method(),
+                        request,
+                        leg.machine(kind),
+                        verb.reader(),
+                        ending);
+    }
+
+    /**
+     * Whether a request may share a stream with others. Results come in the order of the
+     * operations, so one that is large, or may wait at the server, would delay the others.
+     */
+    private boolean mayShare(MessageLite request) {
+        Consistency level = options.consistency();
+        boolean isAnsweredAtOnce =
+                level instanceof Consistency.Linearizable || level instanceof Consistency.Eventual;
+        return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
+    }
+
+    /** Asks one member: about group 1, unless the options name another. */
+    <Q extends MessageLite, R, T extends CallResult> LoopTask askOne(
+            String address,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        Completion<? super T> counting = counting(method, completion);
+        Function<GroupLeg, LoopTask> maker =
+                leg -> {
+                    var target = new MemberLinks.Target(options.member(), endpoint(address));
+                    return new MemberRequest<>(leg, target, method, request, reader, counting);
+                };
+        RequestOptions given = options.withGroup(options.groupOrFirst());
+        return new RoutedCall<>(
+                core, given, RoutingMode.KNOWN, Optional.empty(), maker, counting::failed);
+    }
+
+    private Endpoint endpoint(String address) {
+        return core.routing()
+                .endpointOf(address)
+                .orElseThrow(
+                        () -> KvException.invalid("more addresses than " + Routing.ADDRESSES_MAX));
+    }
+
+    /**
+     * One request with one response.
+     *
+     * @param kind decides to which member it goes, and when the client repeats it
+     */
+    <Q extends MessageLite, R, T extends CallResult> LoopTask unary(
+            RoutingMode mode,
+            CallKind kind,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        Completion<? super T> counting = counting(method, completion);
+        Function<GroupLeg, LoopTask> maker =
+                leg ->
+                        new UnaryCall<>(
+                                leg.group(),
+                                method,
+                                request,
+                                leg.machine(kind),
+                                reader,
+                                leg.ending(counting));
+        return routed(mode, Optional.empty(), maker, counting);
+    }
+
+    /**
+     * A background request to a given group that may be repeated, however many calls are
+     * outstanding.
+     */
+    <Q extends MessageLite, R, T extends CallResult> LoopTask background(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, T> reader,
+            Completion<? super T> completion) {
+        var counting = counting(method, completion);
+        Function<GroupLeg, LoopTask> maker =
+                leg ->
+                        new UnaryCall<>(
+                                        leg.group(),
+                                        method,
+                                        request,
+                                        leg.machine(CallKind.WRITE_ONCE),
+                                        reader,
+                                        counting)
+                                .asBackground();
+        return routed(RoutingMode.KNOWN, Optional.empty(), maker, counting);
+    }
+
+    /**
+     * Finds the number of the keyspace's group, and registers the client there if registrations are
+     * given.
+     */
+    LoopTask reach(
+            RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> reached) {
+        return new RoutedCall<>(
+                core,
+                options,
+                mode,
+                with,
+                leg -> new Reached(leg.group(), reached),
+                reached::failed);
+    }
+
+    private record Reached(GroupContext group, Completion<Integer> caller) implements LoopTask {
+
+        @Override
+        public void begin() {
+            group.core().execute(this);
+        }
+
+        @Override
+        public void run() {
+            caller.succeeded(group.number());
+        }
+
+        @Override
+        public void cancelFromOutside() {}
+    }
+
+    private <T> Completion<? super T> counting(
+            MethodDescriptor<?, ?> method, Completion<? super T> completion) {
+        return core.metrics().counting(method, completion);
+    }
+
+    private LoopTask routed(
+            RoutingMode mode,
+            Optional<GroupRegistrations> with,
+            Function<GroupLeg, LoopTask> maker,
+            Completion<?> caller) {
+        if (!isDirect) return new RoutedCall<>(core, options, mode, with, maker, caller::failed);
+        long deadline = System.nanoTime() + options.timeoutNanos();
+        return maker.apply(
+                new GroupLeg.Only(
+                        core.routes().first(),
+                        with.flatMap(GroupRegistrations::inFirst),
+                        deadline));
+    }
+
+    private CallKind readKind() {
+        return options.consistency() instanceof Consistency.Linearizable
+                ? CallKind.LINEARIZABLE_READ
+                : CallKind.LOCAL_READ;
+    }
+}

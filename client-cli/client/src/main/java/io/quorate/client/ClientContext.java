@@ -1,0 +1,291 @@
+package io.quorate.client;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Routing;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What the calls of one client share: the event loop, the routes to the groups, a link to each
+ * endpoint, and the timers. Everything but {@link #execute} and {@link #close} belongs to the event
+ * loop.
+ */
+final class ClientContext {
+
+    /** How long {@link #close} waits until the outstanding calls have ended. */
+    private static final long CLOSE_SECONDS_MAX = 2;
+
+    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoop loop;
+    private final Transport transport;
+    private final HostNames hostNames;
+
+    private final ClientMetrics metrics;
+    private final List<ClientInterceptor> interceptors;
+    private final Routing routing;
+    private final Routes routes;
+    private final TimerWheel wheel;
+    private final CallbackThreads callbackThreads;
+    private final Executor callbacks;
+    private final EndpointLinks[] links = new EndpointLinks[Routing.ADDRESSES_MAX];
+
+    private final Set<PipelineStreams> pipelines = new LinkedHashSet<>();
+
+    private final Set<WatchCall> watches = new LinkedHashSet<>();
+
+    private final HeldLeases heldLeases = new HeldLeases();
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+    private final MemberDiscovery search = new MemberDiscovery(this);
+    private final MemberLinks memberLinks = new MemberLinks(this);
+    private final int outstandingMax;
+    private final Batching batching;
+    private int outstanding;
+    private volatile boolean closed;
+
+    /** Looks host names up. */
+    interface HostNames {
+
+        /** All addresses of a name, the best first. */
+        List<InetAddress> find(String host) throws UnknownHostException;
+
+        /** The same after those have failed, so that no cache should answer. */
+        default List<InetAddress> findAnew(String host) throws UnknownHostException {
+            return find(host);
+        }
+    }
+
+    /**
+     * @param executor where users' code runs; empty: on threads of this client
+     * @param hostNames looks names up
+     */
+    ClientContext(
+            List<String> addresses,
+            Transport transport,
+            int outstandingMax,
+            Batching batching,
+            Optional<Executor> executor,
+            HostNames hostNames,
+            ClientMetrics metrics,
+            List<ClientInterceptor> interceptors) {
+        this.interceptors = InterceptorGuard.around(interceptors, this::executeLater);
+        this.metrics = metrics;
+        this.batching = batching;
+        this.hostNames = hostNames;
+        this.outstandingMax = outstandingMax;
+        this.transport = transport;
+        this.routing =
+                new Routing(
+                        addresses,
+                        new SplittableRandom(System.nanoTime()),
+                        ClientContext::leaderChanged);
+        this.routes = new Routes(this, routing);
+        var threads = new DefaultThreadFactory("quorate-client", true);
+        this.group = new MultiThreadIoEventLoopGroup(1, threads, transport.ioHandler());
+        this.loop = group.next();
+        this.wheel = new TimerWheel(loop, System.nanoTime());
+        this.callbackThreads = new CallbackThreads();
+        this.callbacks =
+                executor.isPresent()
+                        ? new GuardedExecutor(loop, executor.get(), callbackThreads)
+                        : callbackThreads;
+    }
+
+    private static void leaderChanged(LeaderHint leader) {
+        Log.info("The cluster has a new leader: {} at {}", leader.node(), leader.address());
+    }
+
+    ClientMetrics metrics() {
+        return metrics;
+    }
+
+    /**
+     * The gRPC context of the thread that makes a call, for the interceptors of all its attempts.
+     * Its values alone: the caller's deadline and cancellation are not the call's.
+     */
+    Context callerContext() {
+        return interceptors.isEmpty() ? Context.ROOT : Context.current().fork();
+    }
+
+    HeldLeases heldLeases() {
+        return heldLeases;
+    }
+
+    /** The executor for users' code, which never runs on the event loop. */
+    Executor callbacks() {
+        return callbacks;
+    }
+
+    /**
+     * Runs a task on the event loop. Runs it at once if the caller is on the loop, or if the loop
+     * has ended, because then it disturbs no other task.
+     */
+    void execute(Runnable task) {
+        if (loop.inEventLoop()) {
+            task.run();
+            return;
+        }
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            task.run();
+        }
+    }
+
+    /** Runs a task on the event loop, later; never if that has ended by then. */
+    void schedule(long nanos, Runnable task) {
+        try {
+            var unused = loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException stopped) {
+            return;
+        }
+    }
+
+    /** Runs a task on the event loop after the current one. Called on the loop. */
+    void executeLater(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            task.run();
+        }
+    }
+
+    boolean isOnLoop() {
+        return loop.inEventLoop();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Admits one more outstanding call, unless the client is overloaded. */
+    boolean tryAdmit() {
+        if (outstanding == outstandingMax) return false;
+        outstanding++;
+        markUsed();
+        return true;
+    }
+
+    /** The client is in use, so it follows members that move. */
+    void markUsed() {
+        search.markUsed();
+    }
+
+    /** Whether an admitted call has not ended. */
+    boolean hasCalls() {
+        return outstanding > 0;
+    }
+
+    /** An admitted call has ended. */
+    void callEnded() {
+        outstanding--;
+    }
+
+    Routes routes() {
+        return routes;
+    }
+
+    /** The routing of group 1, which shares its endpoints with all others. */
+    Routing routing() {
+        return routing;
+    }
+
+    TimerWheel wheel() {
+        return wheel;
+    }
+
+    MemberLinks memberLinks() {
+        return memberLinks;
+    }
+
+    /** The current watches. */
+    Set<WatchCall> watches() {
+        return watches;
+    }
+
+    /** The links to an endpoint. They replace those to an address that had its index before. */
+    EndpointLinks links(Endpoint endpoint) {
+        EndpointLinks known = links[endpoint.index()];
+        if (known != null) {
+            if (known.address().equals(endpoint.address())) return known;
+            known.retire();
+            unreachable.remove(known.address());
+        }
+        var name =
+                new EndpointName(hostNames, all -> execute(() -> all.forEach(routing::alsoGiven)));
+        links[endpoint.index()] =
+                new EndpointLinks(
+                        this,
+                        endpoint,
+                        (to, windowBytes, nowNanos) -> connected(to, name, windowBytes, nowNanos));
+        return links[endpoint.index()];
+    }
+
+    private Link connected(Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
+        var link = new Link(endpoint, loop, transport, name, interceptors, windowBytes, nowNanos);
+        new ConnectionMonitor(link, endpoint.address(), unreachable, this).follow();
+        return link;
+    }
+
+    /** Whether the next call should go on a stream. */
+    boolean isBatchingWorthwhile() {
+        return batching.isWorthwhile(outstanding);
+    }
+
+    /** The streams of the callers' own pipelines. */
+    Set<PipelineStreams> pipelines() {
+        return pipelines;
+    }
+
+    /**
+     * Ends every outstanding call, so that each caller gets its outcome, and then closes the
+     * connections.
+     */
+    void close() {
+        if (closed) return;
+        closed = true;
+        var done = new CountDownLatch(1);
+        execute(
+                () -> {
+                    for (TimerWheel.Task sleeper : wheel.tasks()) {
+                        if (sleeper instanceof Call<?, ?> call) call.cancel();
+                        if (sleeper instanceof BatchedCall<?, ?, ?> call) call.closeStream();
+                    }
+                    for (WatchCall watch : List.copyOf(watches)) watch.cancel();
+                    routes.close();
+                    List.copyOf(pipelines).forEach(PipelineStreams::close);
+                    for (EndpointLinks toOne : links) {
+                        if (toOne != null) toOne.close();
+                    }
+                    done.countDown();
+                });
+        boolean onLoop = loop.inEventLoop();
+        if (!onLoop) await(done);
+        var unused = group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        callbackThreads.close();
+    }
+
+    private static void await(CountDownLatch done) {
+        try {
+            done.await(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

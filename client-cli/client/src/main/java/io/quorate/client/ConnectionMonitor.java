@@ -1,0 +1,81 @@
+package io.quorate.client;
+
+import io.grpc.ConnectivityState;
+
+import java.util.Set;
+
+/**
+ * Monitors the connection state of a channel. Counts reconnects, and logs when an endpoint cannot
+ * be reached, and when it can be reached again. While it cannot connect, it has the host name
+ * resolved again.
+ */
+final class ConnectionMonitor {
+
+    private final Link link;
+    private final String endpoint;
+    private final Set<String> unreachable;
+    private final ClientContext core;
+    private boolean hasConnected;
+
+    /** Owned by the event loop. */
+    private boolean isResolveScheduled;
+
+    /**
+     * @param unreachable the endpoints that cannot be reached; an endpoint may have several
+     *     channels
+     */
+    ConnectionMonitor(Link link, String endpoint, Set<String> unreachable, ClientContext core) {
+        this.link = link;
+        this.endpoint = endpoint;
+        this.unreachable = unreachable;
+        this.core = core;
+    }
+
+    /** The channel calls this again whenever its state has changed. */
+    void follow() {
+        ConnectivityState state = link.channel().getState(false);
+        switch (state) {
+            case SHUTDOWN -> {
+                return;
+            }
+            case IDLE -> {}
+            case CONNECTING -> core.execute(this::scheduleResolve);
+            case READY -> connected();
+            case TRANSIENT_FAILURE -> failed();
+        }
+        link.channel().notifyWhenStateChanged(state, this::follow);
+    }
+
+    private void failed() {
+        if (unreachable.add(endpoint)) Log.info("{} cannot be reached", endpoint);
+        core.execute(this::resolveAgain);
+    }
+
+    /**
+     * An address that is gone does not refuse, so gRPC would wait for it until its time is over.
+     */
+    private void scheduleResolve() {
+        if (isResolveScheduled || !link.hasName()) return;
+        isResolveScheduled = true;
+        core.schedule(
+                Link.RESOLVE_INTERVAL_NANOS,
+                () -> {
+                    isResolveScheduled = false;
+                    resolveAgain();
+                });
+    }
+
+    private void resolveAgain() {
+        ConnectivityState state = link.channel().getState(false);
+        if (state != ConnectivityState.CONNECTING && state != ConnectivityState.TRANSIENT_FAILURE)
+            return;
+        link.resolveAgain(System.nanoTime());
+        scheduleResolve();
+    }
+
+    private void connected() {
+        if (unreachable.remove(endpoint)) Log.info("{} can be reached again", endpoint);
+        if (hasConnected) core.metrics().reconnected();
+        hasConnected = true;
+    }
+}

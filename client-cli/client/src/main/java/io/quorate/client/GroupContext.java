@@ -1,0 +1,119 @@
+package io.quorate.client;
+
+import io.grpc.Metadata;
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Routing;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a client's calls to one group share: its leader, streams and registrations. Owned by the
+ * event loop.
+ */
+final class GroupContext {
+
+    /** How many streams calls of one kind share at most. */
+    private static final int PIPES_MAX = 8;
+
+    /** A call that waits until another call has found the leader. */
+    interface LeaderWaiter {
+
+        /** The leader is found. */
+        void leaderFound();
+    }
+
+    private final ClientContext core;
+    private final int number;
+    private final Routing routing;
+    private final CallHeaders headers;
+    private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
+    private final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
+    private final RegistrationPool registrations = new RegistrationPool(this);
+    private boolean isRing;
+    private boolean hasEnded;
+
+    GroupContext(ClientContext core, int number, Routing routing) {
+        this.core = core;
+        this.number = number;
+        this.routing = routing;
+        this.headers = new CallHeaders(number);
+    }
+
+    ClientContext core() {
+        return core;
+    }
+
+    int number() {
+        return number;
+    }
+
+    /** Whether it is the ring of a quorum keyspace. Its "leader" is the member that wrote last. */
+    boolean isRing() {
+        return isRing;
+    }
+
+    void markAsRing() {
+        isRing = true;
+        routing.markAsRing();
+    }
+
+    /** Whether its keyspace is deleted. Its streams close by themselves when they are unused. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    void markAsEnded() {
+        hasEnded = true;
+    }
+
+    Routing routing() {
+        return routing;
+    }
+
+    RegistrationPool registrations() {
+        return registrations;
+    }
+
+    /** The headers of a call that any member serves. */
+    Metadata headers(long clusterId) {
+        return headers.of(clusterId);
+    }
+
+    /** The headers of a call that asks for the leader, unless members forward it. */
+    Metadata leadersHeaders(long nowNanos) {
+        long clusterId = routing.clusterId();
+        return routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId);
+    }
+
+    /**
+     * The stream that calls of one kind share, so that writes and reads do not wait for each other.
+     * If a stream is stuck, new calls take another one, up to a limit.
+     */
+    BatchStream pipe(CallKind kind) {
+        List<BatchStream> ofKind = pipes.computeIfAbsent(kind, itsKind -> new ArrayList<>());
+        for (BatchStream pipe : ofKind) {
+            if (!pipe.isStuck()) return pipe;
+        }
+        if (ofKind.size() == PIPES_MAX) return ofKind.get(0);
+        var added = new BatchStream(this, kind);
+        ofKind.add(added);
+        return added;
+    }
+
+    Set<LeaderWaiter> waiting() {
+        return waiting;
+    }
+
+    void wakeWaiting() {
+        for (LeaderWaiter each : List.copyOf(waiting)) each.leaderFound();
+    }
+
+    void close() {
+        pipes.values().forEach(ofKind -> ofKind.forEach(BatchStream::close));
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Caches the causal context of the last response for each key that a session has used recently.
+ * Thread-safe.
+ */
+final class KeyContextCache {
+
+    /** The session's next put of a key that was evicted adds a sibling. */
+    private static final int KEYS_MAX = 1_024;
+
+    private record Place(String keyspace, Bytes key) {}
+
+    private record Known(int ring, KeyContext context) {}
+
+    private final Map<Place, Known> contexts = new LinkedHashMap<>();
+
+    /** Those that a range has shown since. It has no contexts, and may have shown newer values. */
+    private final Set<Place> shownSince = new HashSet<>();
+
+    synchronized KeyContext of(String keyspace, Bytes key) {
+        Known known = contexts.get(new Place(keyspace, key));
+        return known == null ? KeyContext.NONE : known.context();
+    }
+
+    /** None if the session may have seen more than it covers. The delete then reads first. */
+    synchronized KeyContext toDelete(String keyspace, Bytes key) {
+        return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);
+    }
+
+    synchronized void shown(String keyspace, List<KeyValue> range) {
+        if (contexts.isEmpty()) return;
+        range.stream()
+                .map(kv -> new Place(keyspace, kv.key()))
+                .filter(contexts::containsKey)
+                .forEach(shownSince::add);
+    }
+
+    private synchronized void remove(Place gone) {
+        contexts.remove(gone);
+        shownSince.remove(gone);
+    }
+
+    /** A context is worthless if it is of an earlier keyspace with this name. */
+    private synchronized void removeUnlessIn(Optional<Integer> group, Place place) {
+        Known known = contexts.get(place);
+        if (known != null && !group.equals(Optional.of(known.ring()))) remove(place);
+    }
+
+    private synchronized void record(Place place, Header response) {
+        remove(place);
+        if (response.context().equals(KeyContext.NONE)) return;
+        contexts.put(place, new Known(response.group(), response.context()));
+        if (contexts.size() > KEYS_MAX) remove(contexts.keySet().iterator().next());
+    }
+
+    /**
+     * Records the context of a call's response before the caller gets it.
+     *
+     * @param group tells on the event loop where the keyspace lives now, if the client knows that
+     */
+    <T extends CallResult> Completion<T> recording(
+            String keyspace, Bytes key, Supplier<Optional<Integer>> group, Completion<T> caller) {
+        var place = new Place(keyspace, key);
+        return new Completion<>() {
+            @Override
+            public void succeeded(T result) {
+                record(place, result.header());
+                caller.succeeded(result);
+            }
+
+            @Override
+            public void failed(KvException why) {
+                why.ofRing().ifPresent(header -> record(place, header));
+                if (why.reason() == Reason.INVALID) removeUnlessIn(group.get(), place);
+                caller.failed(why);
+            }
+        };
+    }
+}

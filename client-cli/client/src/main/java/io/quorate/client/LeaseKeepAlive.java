@@ -1,0 +1,221 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.RevokeLeaseRequest;
+
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * The keep-alive of one lease. The client renews it as long as it runs and reaches the cluster, and
+ * reports when the lease may have expired. It counts from the moment when the last successful
+ * request was sent, so it never expects the lease to last longer than the cluster does.
+ * Thread-safe.
+ */
+final class LeaseKeepAlive {
+
+    /** How often the client renews it within its time to live. */
+    private static final int RENEWALS_PER_TTL = 3;
+
+    /** After a failure, the client tries again after this part of the time to live. */
+    private static final int RETRIES_PER_TTL = 12;
+
+    /** How many ids to draw at most. Of 2^62 ids, it hardly ever draws a used one twice. */
+    private static final int DRAWS_MAX = 8;
+
+    private final KvClient client;
+    private final long id;
+    private final long ttlNanos;
+    private final CompletableFuture<KvException> lost = new CompletableFuture<>();
+    private volatile long validUntilNanos;
+    private volatile boolean isReleased;
+    private volatile String purpose;
+
+    private LeaseKeepAlive(KvClient client, long id, Duration ttl) {
+        this.client = client;
+        this.id = id;
+        this.purpose = "The lease " + id;
+        // The cluster counts in milliseconds, and the client must not count more.
+        this.ttlNanos = TimeUnit.MILLISECONDS.toNanos(TimeUnit.MILLISECONDS.convert(ttl));
+    }
+
+    /** Grants a new lease. */
+    static CompletableFuture<LeaseKeepAlive> granted(KvClient client, Duration ttl) {
+        return granted(client, ttl, new SplittableRandom());
+    }
+
+    /**
+     * Grants a lease with an unused id. If a lease with the drawn id exists, it may come from an
+     * earlier attempt whose response was lost. But it may also belong to another process: a cloned
+     * process draws the same ids as its twin. So the client leaves that lease alone and draws
+     * another id.
+     */
+    static CompletableFuture<LeaseKeepAlive> granted(
+            KvClient client, Duration ttl, RandomGenerator random) {
+        return granted(client, ttl, random, DRAWS_MAX);
+    }
+
+    private static CompletableFuture<LeaseKeepAlive> granted(
+            KvClient client, Duration ttl, RandomGenerator random, int draws) {
+        return granted(client, random.nextLong(1, Limits.OWN_LEASE_MIN), ttl)
+                .exceptionallyCompose(
+                        failure -> {
+                            KvException why = reason(failure);
+                            boolean isTaken = why.reason() == Reason.LEASE_EXISTS && draws > 1;
+                            return isTaken
+                                    ? granted(client, ttl, random, draws - 1)
+                                    : CompletableFuture.failedFuture(why);
+                        });
+    }
+
+    private static CompletableFuture<LeaseKeepAlive> granted(
+            KvClient client, long id, Duration ttl) {
+        long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
+        var request = GrantLeaseRequest.newBuilder().setLease(id).setTtlMs(ttlMs).build();
+        long sentNanos = SuspendAwareClock.TIME.nanos();
+        return client.request(
+                        RoutingMode.KNOWN,
+                        CallKind.WRITE_ONCE,
+                        LeasesGrpc.getGrantMethod(),
+                        request,
+                        Wire::lease)
+                .thenApply(granted -> client.inGroup(granted.header().group()))
+                .thenCompose(there -> new LeaseKeepAlive(there, id, ttl).begun(sentNanos));
+    }
+
+    /** If the grant took long, little time may be left. The client then renews the lease first. */
+    private CompletableFuture<LeaseKeepAlive> begun(long sentNanos) {
+        long nowNanos = SuspendAwareClock.TIME.nanos();
+        if (nowNanos - sentNanos < ttlNanos / RENEWALS_PER_TTL) {
+            return CompletableFuture.completedFuture(held(sentNanos));
+        }
+        return renewed(client).thenApply(renewed -> held(nowNanos));
+    }
+
+    private LeaseKeepAlive held(long sentNanos) {
+        renewedAt(sentNanos);
+        client.heldLeases().add(this);
+        return this;
+    }
+
+    private CompletableFuture<LeaseResult> renewed(KvClient timed) {
+        var request = KeepLeaseRequest.newBuilder().setLease(id).build();
+        return timed.background(LeasesGrpc.getKeepOnceMethod(), request, Wire::lease);
+    }
+
+    private static KvException reason(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof KvException why) return why;
+        throw new CompletionException(cause);
+    }
+
+    /** A client of the group that granted it. Its id means nothing in any other. */
+    KvClient client() {
+        return client;
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Says what this lease holds, for the log. */
+    void holds(String what) {
+        purpose = what;
+    }
+
+    /** Completes when the lease may have expired, unless it was released. */
+    CompletableFuture<KvException> lost() {
+        return lost;
+    }
+
+    boolean isValid() {
+        return !isReleased
+                && !lost.isDone()
+                && SuspendAwareClock.TIME.nanos() - validUntilNanos < 0;
+    }
+
+    private void renewedAt(long sentNanos) {
+        validUntilNanos = sentNanos + ttlNanos;
+        client.schedule(ttlNanos / RENEWALS_PER_TTL, this::renew);
+    }
+
+    /** Renews the lease now. */
+    void renew() {
+        if (isReleased) return;
+        long sentNanos = SuspendAwareClock.TIME.nanos();
+        long left = validUntilNanos - sentNanos;
+        if (left <= 0) {
+            lose("its lease could not be renewed in time");
+            return;
+        }
+        CallFutures.then(
+                renewed(client.withTimeoutNanos(Math.min(left, ttlNanos / RENEWALS_PER_TTL))),
+                (kept, failure) -> {
+                    if (failure == null) renewedAt(sentNanos);
+                    else renewalFailed(reason(failure));
+                });
+    }
+
+    private void renewalFailed(KvException why) {
+        boolean isOver = isGone(why) || client.isClosed();
+        if (isOver) {
+            lose(why.getMessage());
+            return;
+        }
+        long left = Math.max(0, validUntilNanos - SuspendAwareClock.TIME.nanos());
+        client.schedule(Math.min(left, ttlNanos / RETRIES_PER_TTL), this::renew);
+    }
+
+    /** A lease also ends with its group. */
+    private static boolean isGone(KvException why) {
+        return why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    }
+
+    private KvException lost(String why) {
+        return KvException.notDone(Reason.LEASE_NOT_FOUND, "lease " + id + ": " + why);
+    }
+
+    private void lose(String why) {
+        client.heldLeases().remove(this);
+        if (isReleased || lost.isDone()) return;
+        Log.warn(purpose + " is lost: " + why);
+        client.metrics().leaseLost(); // before the holder is notified
+        lost.complete(lost(why));
+    }
+
+    /** Ends the lease because its purpose is gone. */
+    void giveUp(String why) {
+        if (isReleased) return;
+        lose(why);
+        var unused = release();
+    }
+
+    /** Ends the lease because its client is closed. */
+    CompletableFuture<Void> endWithClient() {
+        if (!isReleased) lost.complete(lost("the client is closed"));
+        return release();
+    }
+
+    /** Ends the lease with all attached keys. If that fails, the lease ends by itself. */
+    CompletableFuture<Void> release() {
+        isReleased = true;
+        var request = RevokeLeaseRequest.newBuilder().setLease(id).build();
+        return client.background(LeasesGrpc.getRevokeMethod(), request, Wire::revoked)
+                .handle(
+                        (revoked, failure) -> {
+                            client.heldLeases().remove(this);
+                            if (failure == null) return null;
+                            KvException why = reason(failure);
+                            if (isGone(why)) return null;
+                            throw new CompletionException(why);
+                        });
+    }
+}

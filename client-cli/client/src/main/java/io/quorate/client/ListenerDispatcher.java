@@ -1,0 +1,65 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Dispatches the calls of one user's listener, one after the other and never on the event loop. If
+ * the listener throws, this ends its source, and passes the reason to the listener. Thread-safe.
+ */
+final class ListenerDispatcher {
+
+    private final SerialExecutor serial;
+    private final Consumer<KvException> ended;
+    private final Runnable stop;
+    private boolean isOver;
+
+    /**
+     * @param ended the listener's last call
+     * @param stop ends the listener's source
+     */
+    ListenerDispatcher(Executor callbacks, Consumer<KvException> ended, Runnable stop) {
+        this.serial = new SerialExecutor(callbacks);
+        this.ended = ended;
+        this.stop = stop;
+    }
+
+    /** Calls the listener, unless it has had its last call. */
+    void dispatch(Runnable call) {
+        serial.execute(() -> invoke(call));
+    }
+
+    /** Makes the listener's last call. */
+    void end(KvException why) {
+        serial.execute(() -> finish(why));
+    }
+
+    private void invoke(Runnable call) {
+        if (isOver) return;
+        try {
+            call.run();
+        } catch (RuntimeException | Error thrown) {
+            Log.warn("A listener threw an exception, so it gets no more calls", thrown);
+            stop.run();
+            finish(failure(thrown));
+        }
+    }
+
+    private static KvException failure(Throwable thrown) {
+        KvException why = KvException.notDone(Reason.CANCELLED, "the listener threw " + thrown);
+        why.initCause(thrown);
+        return why;
+    }
+
+    private void finish(KvException why) {
+        if (isOver) return;
+        isOver = true;
+        try {
+            ended.accept(why);
+        } catch (RuntimeException | Error thrown) {
+            Log.warn("A listener threw an exception in its last call", thrown);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.quorate.client;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LocksGrpc;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Acquires one lock: grants a lease, takes a place in the queue that lasts as long as the lease,
+ * and waits until that place is the first. A lost call is repeated at the current leader, and the
+ * place stays where it is. Thread-safe.
+ */
+final class LockAcquisition {
+
+    /** How long one call waits, so that a member that falls silent does not hold it up for long. */
+    private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The pause after a call that failed because of the cluster, not because of the lock. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /**
+     * What is wanted.
+     *
+     * @param value the value that the leader publishes; empty for a lock
+     * @param timeout how long to wait for it; empty: without a time limit
+     */
+    record Spec(Bytes name, Optional<Bytes> value, Duration ttl, Optional<Duration> timeout) {
+
+        @Override
+        public String toString() {
+            String what = value.isEmpty() ? "The lock " : "The leadership of ";
+            return what + name.text().orElseGet(name::toString);
+        }
+    }
+
+    private final KvClient client;
+    private final Spec spec;
+    private final OptionalLong endsNanos;
+    private final CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private volatile Optional<LeaseKeepAlive> lease = Optional.empty();
+    private volatile CompletableFuture<Void> leaseReleased =
+            CompletableFuture.completedFuture(null);
+    private volatile Optional<CompletableFuture<LockQueueResult>> call = Optional.empty();
+    private long createRevision;
+    private boolean hasBegunAgain;
+
+    private LockAcquisition(KvClient client, Spec spec) {
+        this.client = client;
+        this.spec = spec;
+        this.endsNanos =
+                spec.timeout().isEmpty()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(System.nanoTime() + nanos(spec.timeout().get()));
+    }
+
+    /** Of a time that is too long to count, the longest that can be counted. */
+    private static long nanos(Duration timeout) {
+        return TimeUnit.NANOSECONDS.convert(timeout);
+    }
+
+    /** Begins one. It completes empty if the time limit ends. Cancelling the future gives it up. */
+    static CompletableFuture<Optional<HeldLock>> start(KvClient client, Spec spec) {
+        var acquisition = new LockAcquisition(client, spec);
+        acquisition.begin();
+        return acquisition.result;
+    }
+
+    /** Waits for one. A thread that is interrupted gives it up. */
+    static Optional<HeldLock> acquire(KvClient client, Spec spec) {
+        client.checkNotOnLoop();
+        var acquisition = new LockAcquisition(client, spec);
+        acquisition.begin();
+        return CallFutures.uninterruptibly(acquisition::ended, acquisition::giveUp);
+    }
+
+    /**
+     * The lock, if there is one. Otherwise tries to leave the queue before it returns or throws.
+     */
+    private Optional<HeldLock> ended() throws InterruptedException {
+        try {
+            Optional<HeldLock> held = result.get();
+            if (held.isEmpty()) leaseReleased();
+            return held;
+        } catch (ExecutionException failed) {
+            leaseReleased();
+            if (failed.getCause() instanceof KvException why) throw why.thrownHere();
+            throw new IllegalStateException(failed.getCause());
+        }
+    }
+
+    /** Waits until the lease has ended. If that fails, the lease ends by itself. */
+    private void leaseReleased() throws InterruptedException {
+        try {
+            leaseReleased.get();
+        } catch (ExecutionException endsByItself) {
+            return;
+        }
+    }
+
+    private void giveUp() {
+        fail(KvException.notDone(Reason.CANCELLED, "given up by the caller"));
+    }
+
+    private void begin() {
+        CallFutures.then(result, (held, failure) -> cancelled(failure));
+        grant();
+    }
+
+    private void grant() {
+        CallFutures.then(
+                LeaseKeepAlive.granted(client, spec.ttl()),
+                (granted, failure) -> {
+                    if (failure != null) fail(failure);
+                    else queue(granted);
+                });
+    }
+
+    private void cancelled(Throwable failure) {
+        if (failure instanceof CancellationException cancelled) fail(cancelled);
+    }
+
+    private void queue(LeaseKeepAlive granted) {
+        lease = Optional.of(granted);
+        var unused = granted.lost().thenAccept(this::fail);
+        if (isOver.get()) releaseLease();
+        else requestPlace();
+    }
+
+    /** Ends the lease, which also removes the place in the queue. */
+    private void releaseLease() {
+        call.ifPresent(waiting -> waiting.cancel(false));
+        lease.ifPresent(unused -> leaseReleased = unused.release());
+    }
+
+    private void fail(Throwable failure) {
+        if (!isOver.compareAndSet(false, true)) return;
+        releaseLease();
+        result.completeExceptionally(
+                failure instanceof CompletionException ? failure.getCause() : failure);
+    }
+
+    private void timeOut() {
+        if (!isOver.compareAndSet(false, true)) return;
+        releaseLease();
+        result.complete(Optional.empty());
+    }
+
+    private void hold(Fence fence) {
+        if (!isOver.compareAndSet(false, true)) return;
+        lease.orElseThrow().holds(spec.toString());
+        var held = new HeldLock(client, spec.name(), fence, lease.orElseThrow());
+        LockKeyWatcher.start(client, fence, lease.orElseThrow());
+        if (!result.complete(Optional.of(held))) releaseLease();
+    }
+
+    private void requestPlace() {
+        if (isOver.get()) return;
+        long left = endsNanos.isEmpty() ? CALL_NANOS : endsNanos.getAsLong() - System.nanoTime();
+        long waitMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(Math.min(left, CALL_NANOS)));
+        long limit = TimeUnit.MILLISECONDS.toNanos(waitMs) + client.options().timeoutNanos();
+        CompletableFuture<LockQueueResult> attempt =
+                attempt(lease.orElseThrow().client().withTimeoutNanos(limit), waitMs);
+        call = Optional.of(attempt);
+        CallFutures.then(
+                attempt,
+                (place, failure) -> {
+                    if (failure == null) placed(place);
+                    else if (isLeaseMisplaced(failure)) beginAgain();
+                    else refused(failure);
+                });
+    }
+
+    private CompletableFuture<LockQueueResult> attempt(KvClient timed, long waitMs) {
+        ByteString name = spec.name().byteString();
+        long id = lease.orElseThrow().id();
+        if (spec.value().isEmpty()) {
+            var request =
+                    LockRequest.newBuilder()
+                            .setContext(client.options().place())
+                            .setName(name)
+                            .setLease(id)
+                            .setWaitMs(waitMs)
+                            .setCreateRevision(createRevision)
+                            .build();
+            return timed.request(
+                    CallKind.WAIT, LocksGrpc.getLockMethod(), request, LockWire::place);
+        }
+        var request =
+                CampaignRequest.newBuilder()
+                        .setContext(client.options().place())
+                        .setName(name)
+                        .setLease(id)
+                        .setValue(spec.value().get().byteString())
+                        .setWaitMs(waitMs)
+                        .setCreateRevision(createRevision)
+                        .build();
+        return timed.request(
+                CallKind.WAIT, ElectionsGrpc.getCampaignMethod(), request, LockWire::place);
+    }
+
+    private void placed(LockQueueResult place) {
+        createRevision = place.fence().createRevision();
+        if (place.isFirst()) hold(place.fence());
+        else if (isTimedOut()) timeOut();
+        else requestPlace();
+    }
+
+    /** Group 1 grants a lease even if the keyspace has been made again in another group. */
+    private boolean isLeaseMisplaced(Throwable failure) {
+        return createRevision == 0
+                && !hasBegunAgain
+                && failure instanceof KvException why
+                && why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    }
+
+    private void beginAgain() {
+        hasBegunAgain = true;
+        releaseLease();
+        grant();
+    }
+
+    private boolean isTimedOut() {
+        return endsNanos.isPresent() && endsNanos.getAsLong() - System.nanoTime() <= 0;
+    }
+
+    /**
+     * Asks again if the failure may pass and the lease, and so the place, certainly still exists.
+     */
+    private void refused(Throwable failure) {
+        boolean mayPass = failure instanceof KvException why && why.reason().mayPass();
+        boolean goesOn = mayPass && lease.orElseThrow().isValid() && !client.isClosed();
+        if (!goesOn || isTimedOut()) fail(failure);
+        else client.schedule(PAUSE_NANOS, this::requestPlace);
+    }
+}

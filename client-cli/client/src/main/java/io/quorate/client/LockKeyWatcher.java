@@ -1,0 +1,99 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Watches the key that holds a lock. If somebody deletes or overwrites the key, the lock is lost,
+ * and its holder learns it at once. The watch ends with the key. Runs on the client's event loop.
+ */
+final class LockKeyWatcher implements WatchCall.Sink {
+
+    /** The pause after a watch that ended for another reason. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final KvClient client;
+    private final Fence fence;
+    private final LeaseKeepAlive lease;
+    private Optional<RoutedCall<WatchCall>> watch = Optional.empty();
+    private boolean isGone;
+
+    private LockKeyWatcher(KvClient client, Fence fence, LeaseKeepAlive lease) {
+        // The caller's client may read old data, but this must see the current state.
+        this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        this.fence = fence;
+        this.lease = lease;
+    }
+
+    /** Watches a place until it is gone. */
+    static void start(KvClient client, Fence fence, LeaseKeepAlive lease) {
+        var place = new LockKeyWatcher(client, fence, lease);
+        client.execute(() -> place.watchFrom(fence.createRevision() + 1));
+    }
+
+    private void watchFrom(long revision) {
+        WatchQuery query = WatchQuery.key(fence.key()).from(revision);
+        watch = Optional.of(client.watch(query, this));
+    }
+
+    @Override
+    public void updated(WatchUpdate update) {
+        for (KeyChange change : update.changes()) {
+            if (change instanceof KeyChange.Put put) check(put.kv());
+            else gone();
+        }
+    }
+
+    @Override
+    public boolean hasCapacity() {
+        return true;
+    }
+
+    private void check(KeyValue now) {
+        boolean isPlace =
+                now.createRevision() == fence.createRevision() && now.lease() == lease.id();
+        if (!isPlace) gone();
+    }
+
+    private void gone() {
+        if (isGone) return;
+        isGone = true;
+        watch.ifPresent(RoutedCall::cancelFromOutside);
+        lease.giveUp("the key that held the lock is gone");
+    }
+
+    /**
+     * A watch may also end because of a compaction, or because the cluster is unreachable for a
+     * long time.
+     */
+    @Override
+    public void ended(KvException why) {
+        if (!isGone && !client.isClosed()) scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        client.schedule(PAUSE_NANOS, this::checkKey);
+    }
+
+    private void checkKey() {
+        if (isGone || client.isClosed()) return;
+        CallFutures.then(
+                client.found(fence.key()),
+                (found, failure) -> {
+                    if (failure == null) found(found);
+                    else if (isKeyspaceGone(failure)) gone();
+                    else if (lease.isValid()) scheduleCheck();
+                });
+    }
+
+    private static boolean isKeyspaceGone(Throwable failure) {
+        return failure instanceof KvException why && why.reason() == Reason.KEYSPACE_NOT_FOUND;
+    }
+
+    private void found(GetResult found) {
+        found.kv().ifPresentOrElse(this::check, this::gone);
+        if (!isGone) watchFrom(found.header().revision() + 1);
+    }
+}

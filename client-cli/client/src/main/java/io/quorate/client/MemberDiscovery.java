@@ -1,0 +1,109 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Endpoint;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.StatusRequest;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Discovers the members' addresses while the client is in use. So it finds members that have moved,
+ * even if none of them leads, and even if none stays at a configured address. It also finds out
+ * when a silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
+ */
+final class MemberDiscovery implements Completion<MemberStatus> {
+
+    /** How often to ask while a member does not answer. A response may take as long. */
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** How many intervals to wait while all members answer. */
+    private static final int CALM_INTERVALS = 10;
+
+    /** How many intervals lie between two requests to a silent endpoint. */
+    private static final int PROBE_INTERVALS = 5;
+
+    private final ClientContext core;
+    private boolean isUsed;
+    private boolean isRunning;
+    private int intervals;
+    private long intervalsInAll;
+
+    MemberDiscovery(ClientContext core) {
+        this.core = core;
+    }
+
+    /** A call begins. */
+    void markUsed() {
+        isUsed = true;
+        if (isRunning) return;
+        isRunning = true;
+        core.schedule(INTERVAL_NANOS, this::intervalPassed);
+    }
+
+    private void intervalPassed() {
+        if (core.isClosed() || (!isUsed && !core.hasCalls())) {
+            isRunning = false;
+            return;
+        }
+        intervals++;
+        boolean isDue = core.routing().missesMember() || (isUsed && intervals >= CALM_INTERVALS);
+        if (isDue) requestStatus();
+        if (++intervalsInAll % PROBE_INTERVALS == 0) probeSilent();
+        isUsed = false;
+        core.schedule(INTERVAL_NANOS, this::intervalPassed);
+    }
+
+    private void requestStatus() {
+        intervals = 0;
+        long deadline = System.nanoTime() + INTERVAL_NANOS;
+        requestStatus(new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline), this);
+    }
+
+    /** So no caller has to find out whether the nearest member is back. Its view may be old. */
+    private void probeSilent() {
+        Completion<MemberStatus> ignored =
+                new Completion<>() {
+                    @Override
+                    public void succeeded(MemberStatus status) {}
+
+                    @Override
+                    public void failed(KvException why) {}
+                };
+        long deadline = System.nanoTime() + INTERVAL_NANOS;
+        for (Endpoint endpoint : core.routing().configured()) {
+            if (core.routing().isSilent(endpoint))
+                requestStatus(CallMachine.askOne(core.routing(), endpoint, deadline), ignored);
+        }
+    }
+
+    private void requestStatus(CallMachine machine, Completion<MemberStatus> then) {
+        new UnaryCall<>(
+                        core.routes().first(),
+                        ClusterGrpc.getStatusMethod(),
+                        StatusRequest.getDefaultInstance(),
+                        machine,
+                        status -> Wire.status("", status),
+                        then)
+                .asBackground()
+                .begin();
+    }
+
+    @Override
+    public void succeeded(MemberStatus status) {
+        if (status.header().clusterId() != core.routing().clusterId()) return;
+        Map<String, String> addresses = new LinkedHashMap<>();
+        for (MemberStatus.Peer member : status.members()) {
+            if (member.clientAddress().isEmpty()) continue;
+            addresses.put(member.id(), member.clientAddress());
+        }
+        core.routing().learnMembers(addresses);
+    }
+
+    /** The next interval brings the next attempt. */
+    @Override
+    public void failed(KvException why) {}
+}

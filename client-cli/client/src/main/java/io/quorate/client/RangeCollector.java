@@ -1,0 +1,69 @@
+package io.quorate.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Collects the pages of a range into one result. If the range breaks midway, it starts again. */
+final class RangeCollector implements RangeCall.Sink {
+
+    private final Completion<? super RangeResult> completion;
+    private final List<KeyValue> kvs = new ArrayList<>();
+    private Optional<RangePage> last = Optional.empty();
+    private long bytes;
+    private Runnable cancel = () -> {};
+
+    RangeCollector(Completion<? super RangeResult> completion) {
+        this.completion = completion;
+    }
+
+    /** Sets how to end the range if it becomes too large. */
+    void cancelledBy(Runnable canceller) {
+        cancel = canceller;
+    }
+
+    @Override
+    public void begun() {
+        kvs.clear();
+        bytes = 0;
+    }
+
+    @Override
+    public boolean page(RangePage page) {
+        for (KeyValue kv : page.kvs()) bytes += kv.key().size() + kv.value().size();
+        if (isTooLarge()) {
+            cancel.run();
+            return false;
+        }
+        kvs.addAll(page.kvs());
+        if (page.last()) last = Optional.of(page);
+        return false;
+    }
+
+    private boolean isTooLarge() {
+        return bytes > Limits.GATHERED_BYTES_MAX;
+    }
+
+    /** The range may end before it is cancelled. */
+    @Override
+    public void ended() {
+        if (isTooLarge()) {
+            completion.failed(tooLarge());
+            return;
+        }
+        RangePage page = last.orElseThrow();
+        completion.succeeded(new RangeResult(page.header(), List.copyOf(kvs), page.more()));
+    }
+
+    @Override
+    public void failed(KvException why) {
+        completion.failed(isTooLarge() ? tooLarge() : why);
+    }
+
+    private static KvException tooLarge() {
+        return KvException.invalid(
+                "the range holds more than "
+                        + Limits.GATHERED_BYTES_MAX
+                        + " bytes: read it by pages, or set a limit");
+    }
+}

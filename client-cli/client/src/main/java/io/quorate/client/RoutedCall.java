@@ -1,0 +1,219 @@
+package io.quorate.client;
+
+import io.grpc.Context;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A call on its way to the group of its keyspace. If a group says that the keyspace is not there,
+ * and has done nothing, the call is made anew for the group that has it now. It asks no group
+ * twice, except for group 1. Runs on the client's event loop.
+ *
+ * @param <C> the call within one group
+ */
+final class RoutedCall<C extends LoopTask> implements LoopTask, GroupLeg {
+
+    private final ClientContext core;
+    private final RequestOptions options;
+    private final RoutingMode mode;
+    private final Optional<GroupRegistrations> registrations;
+    private final Function<GroupLeg, C> maker;
+    private final Consumer<KvException> failed;
+    private final Context callerContext;
+    private final long deadlineNanos;
+    private Map<Integer, KvException> refusals = Map.of();
+    private Optional<SharedLookup<?>.Waiter> waiter = Optional.empty();
+    private Optional<Registration> registration = Optional.empty();
+    private Optional<C> call = Optional.empty();
+    private GroupContext group;
+    private long turn;
+    private boolean isCancelled;
+
+    /**
+     * @param registrations present if the call needs a registration
+     * @param maker may throw a {@link KvException}
+     * @param failed is called if the call fails before or between its legs
+     */
+    RoutedCall(
+            ClientContext core,
+            RequestOptions options,
+            RoutingMode mode,
+            Optional<GroupRegistrations> registrations,
+            Function<GroupLeg, C> maker,
+            Consumer<KvException> failed) {
+        this.core = core;
+        this.options = options;
+        this.mode = mode;
+        this.registrations = registrations;
+        this.maker = maker;
+        this.failed = failed;
+        this.callerContext = core.callerContext();
+        this.deadlineNanos = System.nanoTime() + options.timeoutNanos();
+    }
+
+    @Override
+    public void begin() {
+        core.execute(this);
+    }
+
+    @Override
+    public void run() {
+        if (core.isClosed()) {
+            failed.accept(KvException.of(Call.CLIENT_IS_CLOSED));
+            return;
+        }
+        turn = core.routes().nextTurn();
+        OptionalInt given = options.group();
+        if (given.isPresent()) enter(given.getAsInt());
+        else if (triesFirstGroup()) enter(Groups.FIRST);
+        else find();
+    }
+
+    /**
+     * A guess saves a keyspace of group 1 the lookup. But many concurrent calls should not each be
+     * refused.
+     */
+    private boolean triesFirstGroup() {
+        return switch (mode) {
+            case GUESSED ->
+                    !core.isBatchingWorthwhile()
+                            && core.routes().known(options.keyspace()).isEmpty();
+            case BY_DIRECTORY -> true;
+            case KNOWN, CONFIRMED, EXISTING -> false;
+        };
+    }
+
+    private void find() {
+        Routes routes = core.routes();
+        String keyspace = options.keyspace();
+        boolean asksAnew = mode == RoutingMode.CONFIRMED || mode == RoutingMode.EXISTING;
+        await(asksAnew ? routes.confirmed(keyspace) : routes.of(keyspace), this::enter);
+    }
+
+    private void enter(int number) {
+        if (refusals.containsKey(number)) {
+            failed.accept(refusals.get(number));
+            return;
+        }
+        group = core.routes().group(number);
+        if (registrations.isPresent()) await(registrations.get().in(group), this::registered);
+        else send();
+    }
+
+    private void registered(Registration there) {
+        registrations.orElseThrow().registered(group, there);
+        registration = Optional.of(there);
+        send();
+    }
+
+    private <T> void await(SharedLookup<T> lookup, Consumer<T> then) {
+        Optional<T> known = lookup.known();
+        if (known.isPresent()) {
+            then.accept(known.get());
+            return;
+        }
+        SharedLookup<T>.Waiter waiting = lookup.new Waiter(deadlineNanos, then, this::lookupFailed);
+        waiter = Optional.of(waiting);
+        waiting.begin();
+    }
+
+    /** Without a group the lookup has failed, and with one the registration. */
+    private void lookupFailed(KvException why) {
+        if (group == null && firstGroupStandsIn(why)) enter(Groups.FIRST);
+        else if (group == null || !reroutes(why)) failed.accept(why);
+    }
+
+    /**
+     * A keyspace of group 1 shares its leases and history with others, so they outlive it. Those of
+     * a group that has ended must not be looked for there.
+     */
+    private boolean firstGroupStandsIn(KvException why) {
+        boolean isMissing =
+                why.reason() == Reason.KEYSPACE_NOT_FOUND || why.reason() == Reason.INVALID;
+        return isMissing
+                && mode != RoutingMode.EXISTING
+                && !core.routes().hadOwnGroup(options.keyspace());
+    }
+
+    private void send() {
+        Context before = callerContext.attach();
+        try {
+            call = Optional.of(maker.apply(this));
+        } catch (KvException notSent) {
+            failed.accept(notSent);
+        } finally {
+            callerContext.detach(before);
+        }
+        call.ifPresent(LoopTask::run);
+    }
+
+    @Override
+    public boolean reroutes(KvException why) {
+        if (options.group().isPresent()) return false;
+        int asked = group.number();
+        boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
+        // A request for a lease names no keyspace, so group 1 cannot say that the route is old.
+        boolean mayBeOld =
+                asked == Groups.FIRST
+                        && mode == RoutingMode.KNOWN
+                        && why.reason() == Reason.LEASE_NOT_FOUND;
+        if (!isMissing && !mayBeOld) return false;
+        core.routes().invalidate(options.keyspace(), asked);
+        boolean isNowhere =
+                isMissing
+                        && asked == Groups.FIRST
+                        && core.routes().known(options.keyspace()).isEmpty();
+        if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
+        refusals = new HashMap<>(refusals);
+        // If group 1 has named a group that has ended, the keyspace may now be in group 1.
+        if (asked != Groups.FIRST) refusals.remove(Groups.FIRST);
+        refusals.put(asked, why);
+        group = null;
+        call = Optional.empty();
+        find();
+        return true;
+    }
+
+    /** Runs an action on the current leg, if there is one. May be called from any thread. */
+    void onCurrentLeg(Consumer<C> action) {
+        core.execute(() -> call.ifPresent(action));
+    }
+
+    @Override
+    public void cancelFromOutside() {
+        if (!core.isClosed()) core.execute(this::cancel);
+    }
+
+    private void cancel() {
+        isCancelled = true;
+        waiter.ifPresent(waiting -> waiting.cancel());
+        call.ifPresent(LoopTask::cancelFromOutside);
+    }
+
+    @Override
+    public GroupContext group() {
+        return group;
+    }
+
+    @Override
+    public Optional<Registration> registration() {
+        return registration;
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public long turn() {
+        return turn;
+    }
+}

@@ -1,0 +1,160 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A lookup that calls wait for before they can be sent. The client asks the cluster once for all of
+ * them, and they continue in the order in which they came. Owned by the event loop.
+ *
+ * @param <T> the result
+ */
+final class SharedLookup<T> {
+
+    /**
+     * A call waits this long beyond its deadline, because the lookup's error says more than a
+     * timeout.
+     */
+    private static final long GRACE_NANOS = 20_000_000L;
+
+    /** Asks the cluster. */
+    interface Request<T> {
+        void send(long deadlineNanos, Completion<T> response);
+    }
+
+    private final ClientContext core;
+    private final Request<T> request;
+    private final Predicate<Reason> isRetried;
+    private final String timeoutMessage;
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private Optional<T> known = Optional.empty();
+    private boolean isInFlight;
+
+    /** A lookup of a keyspace's group. It retries as long as that may help. */
+    SharedLookup(ClientContext core, Request<T> request) {
+        this(core, request, Reason::mayPass, "the keyspace's group was not reached in time");
+    }
+
+    /**
+     * @param isRetried whether the calls keep waiting after the request has failed for this reason
+     * @param timeoutMessage the message for a call that times out while it waits
+     */
+    SharedLookup(
+            ClientContext core,
+            Request<T> request,
+            Predicate<Reason> isRetried,
+            String timeoutMessage) {
+        this.isRetried = isRetried;
+        this.timeoutMessage = timeoutMessage;
+        this.core = core;
+        this.request = request;
+    }
+
+    Optional<T> known() {
+        return known;
+    }
+
+    /** The result has arrived, perhaps from another source. */
+    void learn(T response) {
+        while (!waiters.isEmpty()) {
+            Waiter next = waiters.iterator().next();
+            next.leave();
+            next.then.accept(response);
+        }
+        known = Optional.of(response);
+    }
+
+    /** Whether it has no result, and no request is in flight. */
+    boolean isIdle() {
+        return known.isEmpty() && !isInFlight && waiters.isEmpty();
+    }
+
+    /** The result is no longer valid. */
+    void invalidate() {
+        known = Optional.empty();
+    }
+
+    private void send() {
+        if (isInFlight || waiters.isEmpty()) return;
+        isInFlight = true;
+        List<Waiter> callers = List.copyOf(waiters);
+        request.send(
+                callers.get(0).deadlineNanos,
+                new Completion<>() {
+                    @Override
+                    public void succeeded(T response) {
+                        isInFlight = false;
+                        learn(response);
+                    }
+
+                    @Override
+                    public void failed(KvException why) {
+                        // A refusal may be older than the calls that came meanwhile, so they ask
+                        // again.
+                        for (Waiter each :
+                                isRetried.test(why.reason()) ? expiredWaiters() : callers) {
+                            each.fail(why.ofUnsent());
+                        }
+                        isInFlight = false;
+                        send();
+                    }
+                });
+    }
+
+    private List<Waiter> expiredWaiters() {
+        long now = System.nanoTime();
+        return waiters.stream().filter(each -> each.deadlineNanos - now < GRACE_NANOS).toList();
+    }
+
+    /** A call that waits for the result. It counts as outstanding. */
+    final class Waiter implements TimerWheel.Task {
+
+        private final TimerWheel.Timer timer = new TimerWheel.Timer(this);
+        private final long deadlineNanos;
+        private final Consumer<T> then;
+        private final Consumer<KvException> failed;
+
+        Waiter(long deadlineNanos, Consumer<T> then, Consumer<KvException> failed) {
+            this.deadlineNanos = deadlineNanos;
+            this.then = then;
+            this.failed = failed;
+        }
+
+        void begin() {
+            if (!core.tryAdmit()) {
+                failed.accept(KvException.of(Call.TOO_MANY_CALLS));
+                return;
+            }
+            waiters.add(this);
+            core.wheel().arm(timer, System.nanoTime(), deadlineNanos + GRACE_NANOS);
+            send();
+        }
+
+        void cancel() {
+            fail(KvException.notDone(Reason.CANCELLED, ""));
+        }
+
+        @Override
+        public void elapsed(long nowNanos) {
+            fail(KvException.notDone(Reason.DEADLINE_PASSED, timeoutMessage));
+        }
+
+        private void fail(KvException why) {
+            if (!waiters.contains(this)) return;
+            leave();
+            failed.accept(why);
+        }
+
+        private void leave() {
+            waiters.remove(this);
+            core.wheel().disarm(timer);
+            core.callEnded();
+        }
+    }
+}

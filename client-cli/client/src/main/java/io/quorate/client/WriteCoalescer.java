@@ -1,0 +1,79 @@
+package io.quorate.client;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Coalesces the small buffers between two flushes into one, because HTTP/2 writes several for each
+ * request. The server does the same, with a Netty whose classes have other names.
+ *
+ * <p>The promise of a write completes when the buffer with its copy was written.
+ */
+final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
+
+    /** Larger buffers are passed on as they are. */
+    private static final int SMALL_BYTES_MAX = 4 << 10;
+
+    /** A gathered buffer begins small, because a full socket may keep one for each flush. */
+    private static final int FIRST_BYTES = 512;
+
+    /** The greatest size of a gathered buffer. */
+    private static final int GATHERED_BYTES_MAX = 32 << 10;
+
+    private ByteBuf gathered;
+    private List<ChannelPromise> promises = new ArrayList<>();
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES_MAX) {
+            writeGathered(ctx);
+            ctx.write(message, promise);
+            return;
+        }
+        if (gathered != null && gathered.maxWritableBytes() < bytes.readableBytes())
+            writeGathered(ctx);
+        if (gathered == null) gathered = ctx.alloc().directBuffer(FIRST_BYTES, GATHERED_BYTES_MAX);
+        gathered.writeBytes(bytes);
+        bytes.release();
+        if (!promise.isVoid()) promises.add(promise);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+        writeGathered(ctx);
+        ctx.flush();
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        writeGathered(ctx);
+        ctx.close(promise);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        writeGathered(ctx);
+    }
+
+    private void writeGathered(ChannelHandlerContext ctx) {
+        if (gathered == null) return;
+        ByteBuf whole = gathered;
+        List<ChannelPromise> kept = promises;
+        gathered = null;
+        promises = new ArrayList<>();
+        ctx.write(whole).addListener(written -> settle(kept, written));
+    }
+
+    private static void settle(List<ChannelPromise> kept, Future<?> written) {
+        for (ChannelPromise promise : kept) {
+            if (written.isSuccess()) promise.trySuccess();
+            else promise.tryFailure(written.cause());
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.client.core;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The last error of each endpoint that a call has tried, for the message of its failure. */
+final class EndpointErrors {
+
+    private Map<String, String> last = Map.of();
+    private Map<String, String> refusals = Map.of();
+
+    /** A member has refused the call. */
+    void refused(Endpoint endpoint, String message) {
+        if (refusals.isEmpty()) refusals = new LinkedHashMap<>();
+        refusals.put(endpoint.address(), message);
+        note(endpoint, message);
+    }
+
+    /** A member fell silent, perhaps after it had refused the call. */
+    void silent(Endpoint endpoint, String what) {
+        String said = refusals.getOrDefault(endpoint.address(), "");
+        note(endpoint, said.isEmpty() ? what : said + ", then " + what);
+    }
+
+    private void note(Endpoint endpoint, String problem) {
+        if (last.isEmpty()) last = new LinkedHashMap<>();
+        last.put(endpoint.address(), problem);
+    }
+
+    /** A member has answered, so earlier problems do not matter. */
+    void clear() {
+        last = Map.of();
+        refusals = Map.of();
+    }
+
+    /** The last problem of each endpoint. */
+    @Override
+    public String toString() {
+        var facts = new StringBuilder();
+        last.forEach(
+                (address, problem) -> {
+                    if (!facts.isEmpty()) facts.append("; ");
+                    facts.append(address).append(": ").append(problem);
+                });
+        return facts.toString();
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.client.core;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The unanswered operations of a pipeline in the order of the calls: first those that a member
+ * refused, then those on the stream, then those that wait for it. If a caller has its failure
+ * before the result comes, the operation keeps its place on the stream and is not sent again.
+ */
+final class PendingOperations<O> {
+
+    private final List<Piped<O>> rejected = new ArrayList<>();
+    private final ArrayDeque<Piped<O>> sent = new ArrayDeque<>();
+    private final ArrayDeque<Piped<O>> waiting = new ArrayDeque<>();
+    private int plainWritesAwaited;
+    private long batches;
+
+    void add(Piped<O> operation) {
+        waiting.add(operation);
+    }
+
+    boolean anyWaits() {
+        return !waiting.isEmpty();
+    }
+
+    boolean anyIsSent() {
+        return !sent.isEmpty();
+    }
+
+    /** Whether the end of the stream would make the outcome of an awaited write unknown. */
+    boolean isPlainWriteAwaited() {
+        return plainWritesAwaited > 0;
+    }
+
+    /** Whether the maximum of unanswered batches is reached. */
+    boolean isFull() {
+        return anyIsSent()
+                && batches - sent.peek().batch() >= PipelineMachine.BATCHES_UNANSWERED_MAX;
+    }
+
+    /**
+     * Takes the waiting operations that fit into a batch, and counts them as sent.
+     *
+     * @param tooLate receives operations that it is too late to send
+     */
+    List<O> nextBatch(long nowNanos, Consumer<Piped<O>> tooLate) {
+        int max = PipelineMachine.BATCH_OPERATIONS_MAX;
+        List<O> batch = new ArrayList<>(Math.min(waiting.size(), max));
+        int bytes = 0;
+        while (anyWaits() && batch.size() < max) {
+            Piped<O> next = waiting.peek();
+            boolean isClosed =
+                    !batch.isEmpty() && bytes + next.bytes() > PipelineMachine.BATCH_BYTES_MAX;
+            if (isClosed) break;
+            waiting.poll();
+            if (next.isTooLate(nowNanos)) {
+                tooLate.accept(next);
+                continue;
+            }
+            bytes += next.bytes();
+            next.sent(batches);
+            sent.add(next);
+            if (next.kind() == CallKind.WRITE) plainWritesAwaited++;
+            batch.add(next.operation());
+        }
+        if (!batch.isEmpty()) batches++;
+        return batch;
+    }
+
+    /** Removes the first operation on the stream, whose result has come. */
+    Piped<O> answered() {
+        Piped<O> next = sent.poll();
+        next.leaveStream();
+        if (next.kind() == CallKind.WRITE && !next.isCompleted()) plainWritesAwaited--;
+        return next;
+    }
+
+    /** Removes an operation whose caller does not wait any more, unless it is on the stream. */
+    void dropped(Piped<O> operation) {
+        if (!operation.isSent()) {
+            if (!waiting.remove(operation)) rejected.remove(operation);
+        } else if (operation.kind() == CallKind.WRITE) {
+            plainWritesAwaited--;
+        }
+    }
+
+    /** Takes the refused operations, because a later operation was done. */
+    List<Piped<O>> overtaken() {
+        if (rejected.isEmpty()) return List.of();
+        List<Piped<O>> all = List.copyOf(rejected);
+        rejected.clear();
+        return all;
+    }
+
+    /** Keeps a refused operation, to send it again before all later ones. */
+    void rejected(Piped<O> operation) {
+        operation.markRejected();
+        rejected.add(operation);
+    }
+
+    /**
+     * The stream has ended. Its operations wait again, in their order and before all others.
+     *
+     * @param unanswered receives each operation that had no result
+     */
+    void streamEnded(Consumer<Piped<O>> unanswered) {
+        List<Piped<O>> first = new ArrayList<>(rejected);
+        rejected.clear();
+        while (anyIsSent()) {
+            Piped<O> each = answered();
+            unanswered.accept(each);
+            first.add(each);
+        }
+        for (int i = first.size() - 1; i >= 0; i--) {
+            if (!first.get(i).isCompleted()) waiting.addFirst(first.get(i));
+        }
+    }
+
+    /** Takes all operations, to end them. Those on the stream keep their places there. */
+    List<Piped<O>> giveUp() {
+        List<Piped<O>> all = new ArrayList<>(rejected);
+        all.addAll(sent);
+        all.addAll(waiting);
+        waiting.clear();
+        rejected.clear();
+        return all;
+    }
+}

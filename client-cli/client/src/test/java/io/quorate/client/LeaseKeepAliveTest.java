@@ -1,0 +1,121 @@
+package io.quorate.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.client.core.Reason;
+import io.quorate.fake.Behaviour;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LeasesGrpc;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The keep-alive of a lock's lease. */
+@Timeout(60)
+final class LeaseKeepAliveTest extends ClientCases {
+
+    private static final Duration TTL = Duration.ofSeconds(30);
+
+    /** As a virtual machine that was started twice from one image, or a fork of a template. */
+    @Test
+    void twoProcessesThatDrawTheSameHaveALeaseEach() {
+        KvClient client = client();
+        LeaseKeepAlive one =
+                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
+        cluster.member(1).meet(Behaviour.refuse(ErrorReason.LEASE_EXISTS));
+        LeaseKeepAlive twin =
+                client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
+        assertNotEquals(one.id(), twin.id());
+    }
+
+    @Test
+    void aGrantFailsIfAllDrawnIdsAreTaken() {
+        KvClient client = client();
+        cluster.member(1)
+                .meet(
+                        Collections.nCopies(8, Behaviour.refuse(ErrorReason.LEASE_EXISTS))
+                                .toArray(Behaviour[]::new));
+        var failed =
+                assertThrows(
+                        NotDoneException.class,
+                        () ->
+                                client.await(
+                                        () ->
+                                                LeaseKeepAlive.granted(
+                                                        client, TTL, new SplittableRandom(1))));
+        assertEquals(Reason.LEASE_EXISTS, failed.reason());
+    }
+
+    @Test
+    void aLeaseOfThirtyDaysIsRenewed() {
+        KvClient client = client();
+        LeaseKeepAlive lease = granted(client, Duration.ofDays(30));
+        long before = cluster.member(1).asked();
+        client.execute(lease::renew);
+        await(() -> cluster.member(1).asked() > before);
+    }
+
+    private static LeaseKeepAlive granted(KvClient client, Duration ttl) {
+        return client.await(() -> LeaseKeepAlive.granted(client, ttl));
+    }
+
+    /** The cluster counts from a moment before its response. */
+    @Test
+    void aLeaseLastsNoLongerForALateAnswer() {
+        var ttl = Duration.ofSeconds(1);
+        var lease = new CompletableFuture<LeaseKeepAlive>();
+        var isCountedOn = new CompletableFuture<Boolean>();
+        var late =
+                new ResponseInterceptor<>(
+                        LeasesGrpc.getKeepOnceMethod(),
+                        response -> {
+                            long sentNanos = SuspendAwareClock.TIME.nanos();
+                            return new SimpleForwardingClientCallListener<>(response) {
+                                @Override
+                                public void onClose(Status status, Metadata trailers) {
+                                    awaitElapsed(sentNanos, ttl);
+                                    super.onClose(status, trailers);
+                                    isCountedOn.complete(lease.join().isValid());
+                                }
+                            };
+                        });
+        lease.complete(granted(client(late), ttl));
+        assertFalse(isCountedOn.join());
+    }
+
+    private static void awaitElapsed(long fromNanos, Duration time) {
+        await(() -> SuspendAwareClock.TIME.nanos() - fromNanos >= time.toNanos());
+    }
+
+    /** As a virtual machine that is moved, or a process that collects garbage. */
+    @Test
+    void aProcessThatWasPausedDoesNotCountOnItsLease() {
+        KvClient client = client();
+        var ttl = Duration.ofMillis(300);
+        LeaseKeepAlive lease = granted(client, ttl);
+        var pause = new CompletableFuture<Void>();
+        client.execute(pause::join);
+        awaitElapsed(SuspendAwareClock.TIME.nanos(), ttl);
+        assertFalse(lease.isValid());
+        pause.complete(null);
+    }
+
+    @Test
+    void aLeaseThatCannotBeRenewedIsLost() throws Exception {
+        LeaseKeepAlive lease = granted(client(), Duration.ofMillis(300));
+        cluster.depose();
+        assertEquals(Reason.LEASE_NOT_FOUND, lease.lost().get(20, TimeUnit.SECONDS).reason());
+    }
+}

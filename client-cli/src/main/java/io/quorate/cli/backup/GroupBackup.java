@@ -1,0 +1,101 @@
+package io.quorate.cli.backup;
+
+import io.quorate.client.BackupPart;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberSnapshots;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Peer;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/** Finds the member whose state a backup takes for a consensus group. */
+final class GroupBackup {
+
+    private final KvClient group;
+    private final String keyspace;
+    private final MemberStatus asked;
+
+    /**
+     * @param asked the status of the first endpoint that answers
+     */
+    GroupBackup(KvClient group, String keyspace, MemberStatus asked) {
+        this.group = group;
+        this.keyspace = keyspace;
+        this.asked = asked;
+    }
+
+    /**
+     * Takes a snapshot at a member that has a confirmed revision, the leader if it can. Otherwise
+     * it takes that of the member that was asked, unless that has applied nothing.
+     *
+     * @param acknowledged a revision that a majority has confirmed
+     * @throws IOException if no member that answers has a state
+     */
+    HeldSnapshot take(OptionalLong acknowledged) throws IOException {
+        Predicate<MemberStatus> hasState = status -> status.appliedIndex() > 0;
+        Optional<MemberStatus> complete =
+                acknowledged.isEmpty()
+                        ? Optional.empty()
+                        : find(
+                                hasState.and(
+                                        status ->
+                                                status.header().revision()
+                                                        >= acknowledged.getAsLong()));
+        MemberStatus source =
+                complete.or(() -> Optional.of(asked).filter(hasState))
+                        .or(() -> find(hasState))
+                        .orElseThrow(this::onlyInTheLog);
+        MemberSnapshots member =
+                group.atMember(source.header().node()).snapshotsOf(source.address());
+        BackupPart part = HeldSnapshot.await(member.takePart());
+        boolean isUpToDate =
+                acknowledged.isPresent() && part.header().revision() >= acknowledged.getAsLong();
+        return new HeldSnapshot(member, part, isUpToDate);
+    }
+
+    /** The first member that fits: the leader, the one that was asked, and then the others. */
+    private Optional<MemberStatus> find(Predicate<MemberStatus> fits) {
+        List<Peer> members =
+                asked.members().stream()
+                        .sorted(
+                                Comparator.comparing(
+                                                (Peer peer) -> !peer.id().equals(asked.leader()))
+                                        .thenComparing(peer -> !isAsked(peer))
+                                        .thenComparing(peer -> !peer.connected()))
+                        .toList();
+        for (Peer peer : members) {
+            Optional<MemberStatus> status = status(peer).filter(fits);
+            if (status.isPresent()) return status;
+        }
+        return Optional.empty();
+    }
+
+    private boolean isAsked(Peer peer) {
+        return peer.id().equals(asked.header().node());
+    }
+
+    private Optional<MemberStatus> status(Peer peer) {
+        boolean isElsewhere = !isAsked(peer) && !peer.clientAddress().isEmpty();
+        String address = isElsewhere ? peer.clientAddress() : asked.address();
+        try {
+            return Optional.of(HeldSnapshot.await(group.atMember(peer.id()).statusAsync(address)));
+        } catch (KvException down) {
+            if (Backup.isFinal(down)) throw down;
+            return Optional.empty();
+        }
+    }
+
+    /** An empty state would pass for the keyspace, although the member's log may have all keys. */
+    private IOException onlyInTheLog() {
+        return new IOException(
+                "without a majority, the member cannot apply the log of the keyspace '"
+                        + keyspace
+                        + "': bring a majority back, or use 'kvd --sole-survivor' first");
+    }
+}

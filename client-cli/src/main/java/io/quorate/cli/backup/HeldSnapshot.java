@@ -1,0 +1,88 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.SavedSnapshot.SavedFile;
+import io.quorate.client.BackupPart;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberSnapshots;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * A snapshot of one group that a member holds for kvctl.
+ *
+ * @param isUpToDate whether it has all writes that were acknowledged before
+ */
+record HeldSnapshot(MemberSnapshots member, BackupPart part, boolean isUpToDate)
+        implements AutoCloseable {
+
+    private static final int READS_AT_ONCE = 4;
+
+    private byte[] manifest() {
+        return part.snapshot().manifest().toArray();
+    }
+
+    /** By this name the member knows the snapshot. */
+    private Bytes name() {
+        return Bytes.wrap(SavedSnapshot.sha256().digest(manifest()));
+    }
+
+    /** Writes it as a part of a {@link BackupFile}. */
+    SavedSnapshot writeTo(OutputStream out) throws IOException {
+        SavedSnapshot snapshot = SavedSnapshot.of(manifest());
+        BackupFile.writeWithHash(out, manifest());
+        for (int i = 0; i < snapshot.files().size(); i++) copy(i, snapshot.files().get(i), out);
+        return snapshot;
+    }
+
+    private void copy(int index, SavedFile from, OutputStream to) throws IOException {
+        Bytes name = name();
+        MessageDigest digest = SavedSnapshot.sha256();
+        var reads = new ArrayDeque<CompletableFuture<Bytes>>();
+        long asked = 0;
+        long written = 0;
+        while (written < from.bytes()) {
+            while (reads.size() < READS_AT_ONCE && asked < from.bytes()) {
+                long left = from.bytes() - asked;
+                int length = (int) Math.min(left, MemberSnapshots.READ_BYTES_MAX);
+                reads.add(member.read(name, index, asked, length));
+                asked += length;
+            }
+            byte[] content = await(reads.poll()).toArray();
+            digest.update(content);
+            to.write(content);
+            written += content.length;
+        }
+        if (!Arrays.equals(digest.digest(), from.hash())) {
+            throw new SavedSnapshot.CorruptException(
+                    "the file "
+                            + from.name()
+                            + " arrived damaged from the member, so try again later");
+        }
+    }
+
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof KvException why) throw why;
+            throw failed;
+        }
+    }
+
+    /** If this fails, the member deletes the snapshot a minute later. */
+    @Override
+    public void close() {
+        try {
+            await(member.release(name()));
+        } catch (KvException deletedLater) {
+            return;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.status.MemberStatuses;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberSnapshots;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.RangePages;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.Ring;
+import io.quorate.client.Session;
+import io.quorate.client.Token;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Finds the replica whose rows a backup takes for a quorum keyspace. A session first reads all keys
+ * from enough replicas to meet every write. A replica that then answers this session alone has all
+ * those writes.
+ */
+final class RingBackup {
+
+    /** How long anti-entropy may take to complete one replica. */
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The longest wait for a replica that has just failed to give its status. */
+    private static final Duration SILENT_REPLICA_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final long PAUSE_NANOS = 100_000_000;
+    private static final RangeQuery ALL = RangeQuery.prefix(Bytes.EMPTY).keysOnly();
+
+    private final KvClient group;
+    private final String keyspace;
+
+    /**
+     * @param group a client of the keyspace's ring
+     */
+    RingBackup(KvClient group, String keyspace) {
+        this.group = group;
+        this.keyspace = keyspace;
+    }
+
+    /**
+     * @throws IOException if none of the members is a serving replica
+     */
+    HeldSnapshot take(List<MemberStatuses.Row> members) throws IOException {
+        Ring ring = group.keyspaces().describe(keyspace).keyspace().ring().orElseThrow();
+        List<MemberSnapshots> candidates =
+                members.stream()
+                        .sorted(
+                                Comparator.comparing(
+                                                (MemberStatuses.Row one) -> one.status().isEmpty())
+                                        .thenComparing(one -> !ring.replicas().contains(one.id())))
+                        .map(one -> one.through(group).snapshotsOf(one.address()))
+                        .toList();
+        Optional<MemberSnapshots> complete =
+                acknowledged(ring, members).flatMap(all -> replicaWith(all, candidates));
+        MemberSnapshots member =
+                complete.or(() -> replicaWith(Token.NONE, candidates))
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "no replica of keyspace '"
+                                                        + keyspace
+                                                        + "' answers; it is on "
+                                                        + String.join(", ", ring.replicas())));
+        return new HeldSnapshot(
+                member, HeldSnapshot.await(member.takePart()), complete.isPresent());
+    }
+
+    /**
+     * A token that has seen all writes with the keyspace's W, and all others if all replicas
+     * answer.
+     */
+    private Optional<Token> acknowledged(Ring ring, List<MemberStatuses.Row> members) {
+        Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
+        boolean isOneSilent =
+                members.stream()
+                        .anyMatch(
+                                one ->
+                                        one.status().isEmpty()
+                                                && ring.replicas().contains(one.id()));
+        Duration forAll =
+                isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
+        return readAll(ring.replicas().size(), forAll)
+                .or(() -> readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout));
+    }
+
+    private Optional<Token> readAll(int r, Duration timeout) {
+        var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
+        Session session =
+                group.with(group.options().withQuorum(unconfirmed).withTimeout(timeout))
+                        .keyspace(keyspace)
+                        .session();
+        try (RangePages pages = session.pages(ALL)) {
+            while (pages.hasNext()) pages.next();
+            return Optional.of(session.token());
+        } catch (KvException tooFew) {
+            if (Backup.isFinal(tooFew)) throw tooFew;
+            return Optional.empty();
+        }
+    }
+
+    private Optional<MemberSnapshots> replicaWith(Token seen, List<MemberSnapshots> candidates) {
+        long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        while (true) {
+            Optional<MemberSnapshots> found =
+                    candidates.stream().filter(member -> holds(member, seen)).findFirst();
+            if (found.isPresent() || System.nanoTime() - end > 0) return found;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private boolean holds(MemberSnapshots member, Token seen) {
+        try {
+            return HeldSnapshot.await(member.holds(keyspace, seen));
+        } catch (KvException unfit) {
+            if (Backup.isFinal(unfit)) throw unfit;
+            return false;
+        }
+    }
+}

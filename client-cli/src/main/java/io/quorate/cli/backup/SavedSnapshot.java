@@ -1,0 +1,81 @@
+package io.quorate.cli.backup;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The manifest of one group's snapshot. {@code docs/snapshots.md} has its bytes.
+ *
+ * @param term of the last entry that the state has applied
+ * @param index of that entry
+ * @param revision of the state
+ */
+record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
+
+    /** One of its files. */
+    @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
+    record SavedFile(String name, long bytes, byte[] hash) {}
+
+    /** The file is not a complete snapshot. The message says why. */
+    static final class CorruptException extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        CorruptException(String why) {
+            super(why);
+        }
+    }
+
+    private static final int VERSION = 1;
+    private static final int MANIFEST_MAGIC = 0x51534E50;
+
+    static final int HASH_BYTES = 32;
+
+    static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException everyPlatformHasIt) {
+            throw new IllegalStateException(everyPlatformHasIt);
+        }
+    }
+
+    long bytes() {
+        return files.stream().mapToLong(SavedFile::bytes).sum();
+    }
+
+    /** Reads a manifest. */
+    static SavedSnapshot of(byte[] manifest) throws CorruptException {
+        ByteBuffer from = ByteBuffer.wrap(manifest);
+        try {
+            if (from.getInt() != MANIFEST_MAGIC)
+                throw new CorruptException("its manifest has an unknown format");
+            int version = from.getInt();
+            if (version != VERSION)
+                throw new CorruptException("its manifest has the unknown version " + version);
+            long term = from.getLong();
+            long index = from.getLong();
+            long revision = from.getLong();
+            List<SavedFile> files = new ArrayList<>();
+            for (int left = from.getInt(); left > 0; left--) {
+                byte[] name = new byte[from.getShort()];
+                from.get(name);
+                long bytes = from.getLong();
+                byte[] hash = new byte[HASH_BYTES];
+                from.get(hash);
+                if (bytes < 0)
+                    throw new CorruptException("its manifest has a file of " + bytes + " bytes");
+                files.add(new SavedFile(new String(name, StandardCharsets.US_ASCII), bytes, hash));
+            }
+            if (from.hasRemaining()) throw new CorruptException("its manifest is too long");
+            return new SavedSnapshot(term, index, revision, List.copyOf(files));
+        } catch (BufferUnderflowException | NegativeArraySizeException cut) {
+            throw new CorruptException("its manifest is cut short");
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.TempFileName;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Groups;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+@Command(
+        name = "snapshot",
+        description = "Saves a backup of the cluster to a file, or checks such a file.",
+        footer = {
+            "",
+            "save    asks the leader of each group for a snapshot and writes them to FILE, which",
+            "        must not exist. Each is the state of one moment, with its history. Writes go",
+            "        on meanwhile. If no majority is up, kvctl saves what the first endpoint that",
+            "        answers has, and warns that acknowledged writes may be missing. Only you can",
+            "        read FILE.",
+            "status  checks every byte of FILE and prints which revision it holds.",
+            "",
+            "With '-' as FILE, save writes the backup to standard output and its report to",
+            "standard error, and status reads standard input. Keep the output only after exit",
+            "code 0.",
+            "",
+            "To restore a backup, start each member of a new cluster with 'kvd --restore-from",
+            "FILE' and an empty data directory.",
+            "",
+            "--timeout limits each request, not the whole command.",
+            "",
+            "Examples:",
+            "  kvctl snapshot save backup.qs",
+            "  kvctl snapshot save - | gzip > backup.qs.gz",
+            "  kvctl snapshot status backup.qs -o json"
+        })
+public final class SnapshotCommand extends Subcommand {
+
+    /** A backup holds the whole store. */
+    private static final Set<PosixFilePermission> OWNER_ONLY =
+            PosixFilePermissions.fromString("rw-------");
+
+    private static final String NOT_UP_TO_DATE =
+            "no majority confirmed that this is the latest state, so acknowledged writes may be"
+                    + " missing";
+
+    enum Action {
+        save,
+        status
+    }
+
+    @Parameters(
+            index = "0",
+            paramLabel = "ACTION",
+            description = "What to do: ${COMPLETION-CANDIDATES}.")
+    private Action action;
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "The file of the backup.")
+    private Path file;
+
+    @Option(
+            names = "--up-to-date",
+            description = "With save: fail if acknowledged writes may be missing.")
+    private boolean wantsUpToDate;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return action == Action.status
+                ? EnumSet.of(SharedOption.OUTPUT)
+                : SharedOption.ofRequests();
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (wantsUpToDate && action == Action.status)
+            throw usageError("only 'save' takes --up-to-date");
+        return switch (action) {
+            case save -> isStream() ? stream(client, streams) : save(client, streams);
+            case status -> status(streams);
+        };
+    }
+
+    private boolean isStream() {
+        return file.toString().equals("-");
+    }
+
+    private int stream(KvClient client, Streams streams) throws IOException {
+        if (streams.outIsTerminal())
+            throw usageError("a backup is not text: send it to a file or a pipe");
+        return save(client, Optional.empty(), streams);
+    }
+
+    private int save(KvClient client, Streams streams) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return refuse("FILE_EXISTS", "the file " + file + " exists already", streams);
+        }
+        Path temp = TempFileName.of(file);
+        try {
+            Files.createFile(temp, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        } catch (IOException nowhere) {
+            throw new IOException(
+                    file
+                            + " cannot be created: "
+                            + FileErrors.reason(nowhere)
+                            + "; nothing was saved",
+                    nowhere);
+        }
+        try {
+            return save(client, Optional.of(temp), streams);
+        } finally {
+            Files.deleteIfExists(temp);
+        }
+    }
+
+    /** Without a draft, the backup goes to standard output. */
+    private int save(KvClient client, Optional<Path> temp, Streams streams) throws IOException {
+        var unconfirmed = wantsUpToDate ? Backup.Unconfirmed.REFUSE : Backup.Unconfirmed.SAVE;
+        var backup = new Backup(client, globals().endpoints(), unconfirmed);
+        try {
+            if (temp.isPresent()) writeFile(backup, temp.get());
+            else backup.writeTo(streams.out());
+        } catch (Backup.NotUpToDate refused) {
+            return refuse("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
+        } catch (FileAlreadyExistsException another) {
+            return refuse(
+                    "FILE_EXISTS",
+                    "another process has created the file " + file + " meanwhile",
+                    streams);
+        } catch (IOException failed) {
+            String result = isStream() ? "; the output is no backup" : "; nothing was saved";
+            throw new IOException(FileErrors.message(failed) + result, failed);
+        }
+        String report = report(backup.saved(), "saved", Optional.of(backup.isUpToDate()));
+        if (isStream()) streams.err().println(report);
+        else streams.line(report);
+        if (!backup.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
+        return ExitCode.DONE;
+    }
+
+    private void writeFile(Backup backup, Path temp) throws IOException {
+        try (var channel = FileChannel.open(temp, StandardOpenOption.WRITE)) {
+            backup.writeTo(Channels.newOutputStream(channel));
+            channel.force(true);
+        }
+        Files.move(temp, file);
+    }
+
+    private int status(Streams streams) throws IOException {
+        if (!isStream()) FileErrors.checkIsNoDirectory(file);
+        try (InputStream in = isStream() ? streams.in() : Files.newInputStream(file)) {
+            var checked = BackupFile.check(new BufferedInputStream(in, 1 << 20));
+            streams.line(report(checked, "sound", Optional.empty()));
+            return ExitCode.DONE;
+        } catch (SavedSnapshot.CorruptException why) {
+            return refuse("NOT_SOUND", file + ": " + why.getMessage(), streams);
+        } catch (NoSuchFileException gone) {
+            return refuse("NO_FILE", "there is no file " + file, streams);
+        }
+    }
+
+    private int refuse(String reason, String why, Streams streams) {
+        printError(reason, why, streams);
+        return ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    /** The sizes at the top count all groups; revision and entry are those of group 1. */
+    private String report(
+            SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {
+        SavedSnapshot first = groups.get(Groups.FIRST);
+        var files = groups.values().stream().flatMap(group -> group.files().stream()).toList();
+        var all = new SavedSnapshot(first.term(), first.index(), first.revision(), files);
+        if (!wantsJson()) {
+            var text = new StringBuilder(word + ", " + words(all));
+            if (groups.size() > 1) {
+                groups.forEach(
+                        (number, part) -> text.append("\n  group " + number + ": " + words(part)));
+            }
+            return text.toString();
+        }
+        Json json = fields(new Json().object().field("file", file.toString()), all);
+        isUpToDate.ifPresent(isIt -> json.field("up_to_date", isIt));
+        if (groups.size() > 1) {
+            json.list("groups");
+            groups.forEach(
+                    (number, part) -> fields(json.object().field("group", number), part).end());
+            json.endList();
+        }
+        return json.end().toString();
+    }
+
+    private static Json fields(Json json, SavedSnapshot snapshot) {
+        return json.field("revision", snapshot.revision())
+                .field("term", snapshot.term())
+                .field("index", snapshot.index())
+                .field("bytes", snapshot.bytes())
+                .field("files", snapshot.files().size());
+    }
+
+    private static String words(SavedSnapshot snapshot) {
+        return "revision %s, entry %s of term %s, %s bytes in %s files"
+                .formatted(
+                        snapshot.revision(),
+                        snapshot.index(),
+                        snapshot.term(),
+                        snapshot.bytes(),
+                        snapshot.files().size());
+    }
+}

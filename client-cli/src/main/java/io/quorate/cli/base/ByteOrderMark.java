@@ -1,0 +1,33 @@
+package io.quorate.cli.base;
+
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Handles the byte order mark of text that editors save. */
+public final class ByteOrderMark {
+
+    private static final byte[] MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+    private ByteOrderMark() {}
+
+    /**
+     * Drops the byte order mark that Windows' Notepad writes before UTF-8.
+     *
+     * @param text the text, or at least its first line
+     * @throws IOException if it is UTF-16
+     */
+    public static byte[] strip(byte[] text) throws IOException {
+        return strip("standard input", text);
+    }
+
+    /** The same for text that does not come from standard input, but from a file of this name. */
+    public static byte[] strip(String name, byte[] text) throws IOException {
+        if (text.length < 2) return text;
+        boolean isMarked = (text[0] & 0xFF) + (text[1] & 0xFF) == 0xFF + 0xFE;
+        if (isMarked || text[0] == 0 || text[1] == 0) {
+            throw new IOException(name + " is UTF-16; save it as UTF-8");
+        }
+        boolean begins = text.length >= 3 && Arrays.equals(text, 0, 3, MARK, 0, 3);
+        return begins ? Arrays.copyOfRange(text, 3, text.length) : text;
+    }
+}

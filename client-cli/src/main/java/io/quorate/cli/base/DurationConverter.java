@@ -1,0 +1,26 @@
+package io.quorate.cli.base;
+
+import io.quorate.wire.DurationText;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads the options that are a {@link DurationText}. */
+public final class DurationConverter implements ITypeConverter<Duration> {
+
+    /** Timers count nanoseconds in a long. */
+    private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
+
+    @Override
+    public Duration convert(String text) {
+        Optional<Duration> time = DurationText.parse(text);
+        if (time.isEmpty()) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a time; write it like 500ms, 5s, 1h30m or 7d");
+        }
+        return time.get().compareTo(LONGEST) > 0 ? LONGEST : time.get();
+    }
+}

@@ -1,0 +1,297 @@
+package io.quorate.cli.base;
+
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Batching;
+import io.quorate.client.Consistency;
+import io.quorate.client.KvClient;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Transport;
+
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** The options that every subcommand takes. Each has a {@code KVCTL_} environment variable. */
+public final class GlobalOptions {
+
+    /** The addresses of the playground's members. The first is also kvd's default. */
+    public static final String ENDPOINTS_DEFAULT = "127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103";
+
+    private static final Pattern JSON_OPTION = Pattern.compile(" (-o ?=?|--output[ =])json ");
+
+    public enum Format {
+        text,
+        json
+    }
+
+    public enum Level {
+        linearizable,
+        eventual;
+
+        Consistency consistency() {
+            return switch (this) {
+                case linearizable -> Consistency.LINEARIZABLE;
+                case eventual -> Consistency.EVENTUAL;
+            };
+        }
+
+        /** Reads a level, and leads those who look for a session to the option that keeps one. */
+        static final class Names implements ITypeConverter<Level> {
+            @Override
+            public Level convert(String name) {
+                for (Level level : values()) {
+                    if (level.name().equalsIgnoreCase(name)) return level;
+                }
+                boolean wantsSession = name.equalsIgnoreCase("session");
+                throw new TypeConversionException(
+                        wantsSession
+                                ? "a session is kept by '--session FILE'"
+                                : "expected one of "
+                                        + List.of(values())
+                                        + " but was '"
+                                        + name
+                                        + "'");
+            }
+        }
+    }
+
+    @Option(
+            names = "--endpoints",
+            scope = ScopeType.INHERIT,
+            paramLabel = "A,B,C",
+            hideParamSyntax = true,
+            split = ",",
+            defaultValue = ENDPOINTS_DEFAULT,
+            description =
+                    "The client addresses of the members, each host:port. You need not name all"
+                            + " members. Default: ${DEFAULT-VALUE}")
+    private List<String> endpoints;
+
+    @Option(
+            names = "--context",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description =
+                    "Take the endpoints, keyspace and timeout from the section [NAME] of"
+                            + " ~/.config/quorate/contexts.")
+    private Optional<String> context;
+
+    @Option(
+            names = "--timeout",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            converter = DurationConverter.class,
+            description =
+                    "How long the command may take, retries included: 500ms, 5s, 2m. Default:"
+                            + " ${DEFAULT-VALUE}")
+    private Duration timeout;
+
+    @Option(
+            names = {"-o", "--output"},
+            scope = ScopeType.INHERIT,
+            paramLabel = "FORMAT",
+            defaultValue = "text",
+            description =
+                    "How to print results: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
+    private Format format;
+
+    @Option(
+            names = "--keyspace",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            defaultValue = "",
+            description = "The keyspace of the keys. Default: the keyspace 'default'")
+    private String keyspace;
+
+    @Option(
+            names = "--consistency",
+            scope = ScopeType.INHERIT,
+            paramLabel = "LEVEL",
+            converter = Level.Names.class,
+            description =
+                    "linearizable: a read shows every write that was acknowledged before it began."
+                            + " eventual: any member answers at once with what it has, which may be"
+                            + " old. Default: linearizable, or R replicas in a quorum keyspace")
+    private Optional<Level> level;
+
+    @Option(
+            names = "--revision",
+            scope = ScopeType.INHERIT,
+            paramLabel = "R",
+            description =
+                    "Read the keys as they were at this revision. Any member can answer, and"
+                            + " --consistency has no effect.")
+    private Optional<Long> revision;
+
+    @Option(
+            names = "--max-staleness",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Read a state that is at most this old: 100ms, 2s. Any member that is up to"
+                            + " date enough answers at once, and --consistency has no effect.")
+    private Optional<Duration> maxStaleness;
+
+    /**
+     * The format that a command line asks for, even if the rest of it is wrong: errors use that
+     * format too.
+     */
+    public static Format requestedFormat(String[] args, Map<String, String> environment) {
+        String all = " " + String.join(" ", args) + " ";
+        boolean isJson =
+                JSON_OPTION.matcher(all).find()
+                        || (environment.getOrDefault("KVCTL_OUTPUT", "").equals("json")
+                                && !all.contains(" -o")
+                                && !all.contains(" --output"));
+        return isJson ? Format.json : Format.text;
+    }
+
+    /**
+     * Takes the settings of the context, if the command asks a cluster. Options win over a context.
+     * A named context wins over variables, and these win over the default context.
+     */
+    public void enterContext(ParseResult parsed, Streams streams) {
+        List<CommandLine> commands = parsed.asCommandLineList();
+        CommandLine last = commands.getLast();
+        boolean needsCluster =
+                last.getCommand() instanceof SharedOption.User user
+                        && user.uses().contains(SharedOption.ENDPOINTS);
+        if (!needsCluster || commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) return;
+        if (context.isPresent() && streams.in() instanceof Streams.NoInput) {
+            throw new ParameterException(last, "a shell has one context: name it before 'shell'");
+        }
+        Predicate<String> isOpen = option -> !winsOverContext(option, commands, streams);
+        if (context.isEmpty() && !isOpen.test("--endpoints")) return;
+        boolean isTyped = isTyped("--context", commands) || isTyped("--endpoints", commands);
+        if (!isTyped && !streams.environment().getOrDefault("KVCTL_ENDPOINTS", "").isEmpty()) {
+            throw new ParameterException(
+                    last, "KVCTL_CONTEXT and KVCTL_ENDPOINTS both name a cluster; unset one");
+        }
+        try {
+            ContextFile.find(context, streams.environment())
+                    .ifPresent(found -> enter(found, isOpen));
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(last, wrong.getMessage(), wrong);
+        }
+    }
+
+    /** The name of the environment variable that sets an option's default. */
+    public static String variable(OptionSpec option) {
+        String name = option.longestName().replace("--", "").replace('-', '_');
+        return "KVCTL_" + name.toUpperCase(Locale.ROOT);
+    }
+
+    private static boolean isTyped(String option, List<CommandLine> commands) {
+        return commands.stream().anyMatch(each -> each.getParseResult().hasMatchedOption(option));
+    }
+
+    private boolean winsOverContext(String option, List<CommandLine> commands, Streams streams) {
+        if (isTyped(option, commands)) return true;
+        String variable = variable(commands.getFirst().getCommandSpec().findOption(option));
+        return context.isEmpty() && !streams.environment().getOrDefault(variable, "").isEmpty();
+    }
+
+    private void enter(ContextFile.Context found, Predicate<String> isOpen) {
+        if (isOpen.test("--endpoints")) endpoints = found.endpoints();
+        if (isOpen.test("--keyspace")) keyspace = found.keyspace().orElse(keyspace);
+        if (isOpen.test("--timeout")) timeout = found.timeout().orElse(timeout);
+    }
+
+    /** The options as environment variables. They are the defaults of commands in the shell. */
+    public Map<String, String> environment() {
+        Map<String, String> all = new TreeMap<>();
+        all.put("KVCTL_ENDPOINTS", String.join(",", endpoints));
+        all.put("KVCTL_CONTEXT", ""); // Its settings are in the other variables by now.
+        all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
+        all.put("KVCTL_OUTPUT", format.name());
+        all.put("KVCTL_KEYSPACE", keyspace);
+        level.ifPresent(named -> all.put("KVCTL_CONSISTENCY", named.name()));
+        revision.ifPresent(at -> all.put("KVCTL_REVISION", Long.toString(at)));
+        maxStaleness.ifPresent(time -> all.put("KVCTL_MAX_STALENESS", time.toMillis() + "ms"));
+        return all;
+    }
+
+    public boolean json() {
+        return format == Format.json;
+    }
+
+    public Optional<String> context() {
+        return context;
+    }
+
+    /** Empty if none is named. */
+    public String keyspace() {
+        return keyspace;
+    }
+
+    public Level level() {
+        return level.orElse(Level.linearizable);
+    }
+
+    /** Without the spaces that may follow their commas. */
+    public List<String> endpoints() {
+        return endpoints.stream().map(String::strip).toList();
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /**
+     * The consistency level that the options ask for, if any.
+     *
+     * @param used the options that the command uses; others may have a value from the environment
+     */
+    Optional<Consistency> consistency(Set<SharedOption> used) {
+        var at = revision.filter(_ -> used.contains(SharedOption.REVISION));
+        var within = maxStaleness.filter(_ -> used.contains(SharedOption.MAX_STALENESS));
+        if (at.isPresent() && within.isPresent()) {
+            throw new IllegalArgumentException("give either --revision or --max-staleness");
+        }
+        var plain = level.filter(_ -> used.contains(SharedOption.CONSISTENCY));
+        return at.map(Consistency::atRevision)
+                .or(() -> within.map(Consistency::bounded))
+                .or(() -> plain.map(Level::consistency));
+    }
+
+    /** Opens a client with the options that a command uses. */
+    KvClient client(
+            CommandSpec spec,
+            Set<SharedOption> used,
+            Clients clients,
+            Transport transport,
+            Batching batching) {
+        for (String endpoint : endpoints) {
+            if (!endpoint.contains("://")) continue;
+            String address = endpoint.replaceFirst(".*://", "");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "write endpoints as host:port: " + address + " instead of " + endpoint);
+        }
+        try {
+            var plain = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
+            var options = consistency(used).map(plain::withConsistency).orElse(plain);
+            return clients.open(endpoints, options, transport, batching);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        }
+    }
+}

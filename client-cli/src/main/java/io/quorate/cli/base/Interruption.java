@@ -1,0 +1,103 @@
+package io.quorate.cli.base;
+
+import io.quorate.cli.output.ExitCode;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Handles Ctrl-C, and the end of a program that reads the output. It asks the running command to
+ * end. The command says as usual what became of it, and the process ends with its exit code.
+ * Thread-safe.
+ */
+public final class Interruption {
+
+    /** The exit code of a command that was interrupted and changed nothing: 128 + SIGINT. */
+    public static final int EXIT_CODE = 130;
+
+    /** How long a command may take to end and to print, unless it asks for more. */
+    private static final Duration GRACE_DEFAULT = Duration.ofSeconds(3);
+
+    private final BooleanSupplier readerGone;
+    private final CountDownLatch processEnds = new CountDownLatch(1);
+    private Runnable canceller = () -> {};
+    private Duration grace = GRACE_DEFAULT;
+    private boolean isRequested;
+    private boolean isUnread;
+
+    /** For a command whose output is read in this process. */
+    public Interruption() {
+        this(() -> false);
+    }
+
+    /**
+     * @param readerGone waits until nobody reads the output any more; false if nobody can tell
+     */
+    public Interruption(BooleanSupplier readerGone) {
+        this.readerGone = readerGone;
+    }
+
+    /** Ends the running command also when nobody reads its output any more. */
+    public void interruptWhenReaderExits() {
+        Thread.ofPlatform().daemon().name("reader").start(this::awaitReaderGone);
+    }
+
+    private void awaitReaderGone() {
+        if (!readerGone.getAsBoolean()) return;
+        synchronized (this) {
+            isUnread = true;
+        }
+        interrupt();
+    }
+
+    /** The exit code of a command that only prints, and was ended. */
+    public synchronized int exitCodeOfPrinting() {
+        return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;
+    }
+
+    /** Sets how to end the running command. */
+    public void onInterrupt(Runnable end) {
+        onInterrupt(end, GRACE_DEFAULT);
+    }
+
+    /** Sets how to end the running command, and how long that may take. */
+    public synchronized void onInterrupt(Runnable end, Duration needs) {
+        canceller = end;
+        grace = needs;
+        if (isRequested) end.run();
+    }
+
+    /** Whether Ctrl-C was pressed. */
+    public synchronized boolean isInterrupted() {
+        return isRequested;
+    }
+
+    private synchronized Runnable begin() {
+        isRequested = true;
+        return canceller;
+    }
+
+    private synchronized long graceMillis() {
+        return grace.toMillis();
+    }
+
+    /** Ends the running command. */
+    public void interrupt() {
+        begin().run();
+    }
+
+    /**
+     * Ends the running command when the process ends, and waits until the main thread halts the
+     * process.
+     */
+    public void onShutdown() {
+        interrupt();
+        try {
+            if (processEnds.await(graceMillis(), TimeUnit.MILLISECONDS)) return;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorate.cli.base;
+
+import io.quorate.client.KvClient;
+
+import java.util.Set;
+
+/** A subcommand that works in the keyspace that {@code --keyspace} names, or in its group. */
+public abstract class KeyspaceScopedCommand extends Subcommand {
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    /** Whether the command line names the keyspace, and not only a variable or a context. */
+    public final boolean namesKeyspace() {
+        return isGiven("--keyspace");
+    }
+
+    /** The client for the keyspace's group. A mistyped name must not lead to group 1. */
+    public final KvClient inGroup(KvClient client) {
+        return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;
+    }
+}

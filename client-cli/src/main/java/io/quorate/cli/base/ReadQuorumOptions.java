@@ -1,0 +1,37 @@
+package io.quorate.cli.base;
+
+import io.quorate.client.QuorumOptions;
+
+import picocli.CommandLine.Option;
+
+import java.util.Optional;
+
+/** The options of reads in a quorum keyspace. */
+public final class ReadQuorumOptions {
+
+    enum Repair {
+        confirmed,
+        background
+    }
+
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description = "In a quorum keyspace: how many replicas answer. Default: its own R")
+    private Optional<Integer> r;
+
+    @Option(
+            names = "--repair",
+            paramLabel = "WHEN",
+            defaultValue = "confirmed",
+            description =
+                    "In a quorum keyspace, if R is a majority. confirmed: answer once"
+                            + " later reads must find what this one shows. background: answer at"
+                            + " once. Default: ${DEFAULT-VALUE}")
+    private Repair repair;
+
+    public QuorumOptions over(QuorumOptions others) {
+        return new QuorumOptions(
+                RingOptions.number(r), others.w(), others.isSloppy(), repair == Repair.background);
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.cli.base;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The options that all commands inherit. Each command uses some of them and refuses the others:
+ * somebody who writes 'delete --revision 2 k' does not mean the key of today.
+ *
+ * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
+ * {@code --endpoints}, {@code --context} and {@code --timeout} are allowed everywhere, and {@code
+ * -o} before the command's name, because scripts add them to every command and they mislead nobody.
+ */
+public enum SharedOption {
+    ENDPOINTS,
+    CONTEXT,
+    TIMEOUT,
+    OUTPUT,
+    KEYSPACE,
+    CONSISTENCY,
+    REVISION,
+    MAX_STALENESS;
+
+    /**
+     * A command that says which shared options it uses. kvctl asks after it has parsed the command
+     * line.
+     */
+    public interface User {
+
+        /** The options that make a difference to the command. */
+        Set<SharedOption> uses();
+    }
+
+    /** The options that every request to a member uses, and more. */
+    public static Set<SharedOption> ofRequests(SharedOption... more) {
+        var all = EnumSet.of(ENDPOINTS, CONTEXT, TIMEOUT, OUTPUT);
+        all.addAll(List.of(more));
+        return all;
+    }
+
+    private String flag() {
+        return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /**
+     * Refuses a command line with an option that its command does not use.
+     *
+     * @throws ParameterException if there is one
+     */
+    public static void check(ParseResult whole) {
+        Set<String> given = new TreeSet<>();
+        whole.matchedOptions().forEach(option -> given.add(option.longestName()));
+        given.remove(OUTPUT.flag());
+        ParseResult last = whole;
+        while (last.hasSubcommand()) {
+            last = last.subcommand();
+            last.matchedOptions().forEach(option -> given.add(option.longestName()));
+        }
+        given.remove(ENDPOINTS.flag());
+        given.remove(CONTEXT.flag());
+        given.remove(TIMEOUT.flag());
+        CommandSpec command = last.commandSpec();
+        if (last.isUsageHelpRequested() || !(command.userObject() instanceof User user)) return;
+        for (SharedOption option : values()) {
+            if (user.uses().contains(option) || !given.contains(option.flag())) continue;
+            throw new ParameterException(
+                    command.commandLine(), option.flag() + " has no effect on this command");
+        }
+    }
+
+    /** Hides the options that a command does not use from its help. */
+    public static void hideUnused(CommandSpec command) {
+        if (!(command.userObject() instanceof User user)) return;
+        for (SharedOption each : values()) {
+            OptionSpec option = command.findOption(each.flag());
+            if (user.uses().contains(each) || option == null || option.hidden()) continue;
+            command.remove(option);
+            command.addOption(OptionSpec.builder(option).hidden(true).build());
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.cli.base;
+
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Batching;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.Transport;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** A subcommand that speaks to the cluster. */
+public abstract class Subcommand implements Callable<Integer>, SharedOption.User {
+
+    @Spec private CommandSpec spec;
+
+    @ParentCommand private Object parent;
+
+    /**
+     * Does the command's work.
+     *
+     * @return the exit code
+     */
+    protected abstract int run(KvClient client, Streams streams) throws IOException;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests();
+    }
+
+    /** A single call needs a fast start, not a fast transport. */
+    protected Transport transport() {
+        return Transport.NIO;
+    }
+
+    /** How the command's requests are batched. */
+    protected Batching batching() {
+        return Batching.BY_LOAD;
+    }
+
+    /** What the command asks of a quorum keyspace. */
+    protected QuorumOptions quorum() {
+        return QuorumOptions.DEFAULT;
+    }
+
+    private KvClient withQuorum(KvClient client) {
+        if (quorum().equals(QuorumOptions.DEFAULT)) return client;
+        return client.with(client.options().withQuorum(quorum()));
+    }
+
+    private CommandContext context() {
+        return parent instanceof CommandGroup group ? group.context() : (CommandContext) parent;
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        LibraryLogs.silence();
+        Clients clients = context().clients();
+        KvClient client = globals().client(spec, uses(), clients, transport(), batching());
+        context().interruption().onInterrupt(() -> clients.abort(client));
+        int code = run(withQuorum(client), context().streams());
+        context().streams().flush();
+        clients.release(client);
+        return code;
+    }
+
+    public final GlobalOptions globals() {
+        return context().globals();
+    }
+
+    public final CommandSpec spec() {
+        return spec;
+    }
+
+    public final Interruption interruption() {
+        return context().interruption();
+    }
+
+    /** An error in the command line. */
+    public final ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    /** Refuses options that have no effect on what the command is asked to do. */
+    public final void rejectOptions(String task, String... options) {
+        for (String option : options) {
+            if (!spec.commandLine().getParseResult().hasMatchedOption(option)) continue;
+            throw usageError(option + " has no effect " + task);
+        }
+    }
+
+    /** Says on standard error why kvctl itself gave up, in the format that was asked for. */
+    public final void printError(String reason, String why, Streams streams) {
+        printError(reason, Outcome.NOT_DONE, why, streams);
+    }
+
+    /** The same for any outcome. */
+    public final void printError(String reason, Outcome outcome, String why, Streams streams) {
+        String verb = spec.qualifiedName().replaceFirst("^kvctl ", "");
+        String json = ErrorMessages.json(verb, reason, outcome, why, LeaderHint.NONE);
+        String text = "kvctl " + verb + ": " + why + ".";
+        streams.err().println(wantsJson() ? json : text);
+    }
+
+    /** Whether a shared option is on the command line, before or after the command's name. */
+    public final boolean isGiven(String option) {
+        for (CommandSpec each = spec; each != null; each = each.parent()) {
+            if (each.commandLine().getParseResult().hasMatchedOption(option)) return true;
+        }
+        return false;
+    }
+
+    public final boolean wantsJson() {
+        return globals().json();
+    }
+
+    public final boolean wasInterrupted() {
+        return context().interruption().isInterrupted();
+    }
+
+    /** A key of the command line. */
+    public static Bytes bytes(String argument) {
+        return Bytes.wrap(Arguments.bytes(argument));
+    }
+}

@@ -1,0 +1,21 @@
+package io.quorate.cli.base;
+
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Names the temporary file of an atomic write, which is then renamed. No other process writes to
+ * it.
+ */
+public final class TempFileName {
+
+    private static final AtomicLong LAST = new AtomicLong();
+
+    private TempFileName() {}
+
+    /** A name in the same directory, and so on the same disk, that only this process uses. */
+    public static Path of(Path file) {
+        String own = ProcessHandle.current().pid() + "-" + LAST.incrementAndGet();
+        return file.resolveSibling(file.getFileName() + "." + own + ".part");
+    }
+}

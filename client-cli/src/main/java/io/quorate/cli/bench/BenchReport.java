@@ -1,0 +1,30 @@
+package io.quorate.cli.bench;
+
+import org.HdrHistogram.Histogram;
+
+import java.util.SortedMap;
+
+/**
+ * The result of a measurement.
+ *
+ * @param nanos how long it took
+ * @param latencies of the requests that succeeded, in nanoseconds
+ * @param errors how many requests failed, by kind
+ */
+public record BenchReport(long nanos, Histogram latencies, SortedMap<String, Long> errors) {
+
+    /** How many requests succeeded per second. */
+    public double throughput() {
+        return nanos == 0 ? 0 : latencies.getTotalCount() * 1e9 / nanos;
+    }
+
+    /** The latency in milliseconds that this percentage of the requests did not exceed. */
+    public double millisAt(double percentile) {
+        return latencies.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    /** How many requests failed. */
+    public long errorCount() {
+        return errors.values().stream().mapToLong(Long::longValue).sum();
+    }
+}

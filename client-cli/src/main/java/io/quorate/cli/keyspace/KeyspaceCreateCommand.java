@@ -1,0 +1,86 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.base.RingOptions;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.Keyspaces;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+
+@Command(
+        name = "create",
+        description = "Creates a keyspace.",
+        footer = {
+            "",
+            "Examples:",
+            "  kvctl keyspace create orders --max-keys 100000",
+            "  kvctl keyspace create events --group new",
+            "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2"
+        })
+final class KeyspaceCreateCommand extends Subcommand {
+
+    enum Replication {
+        consensus,
+        quorum
+    }
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name;
+
+    @Option(
+            names = "--replication",
+            paramLabel = "KIND",
+            defaultValue = "consensus",
+            description =
+                    "consensus: a leader orders all writes. quorum: no leader, so both"
+                            + " sides of a partition can write, but only put, get, delete and"
+                            + " range work. Default: ${DEFAULT-VALUE}")
+    private Replication replication;
+
+    @Mixin private RingOptions ring;
+
+    @Option(
+            names = "--group",
+            paramLabel = "1|new",
+            defaultValue = "1",
+            description =
+                    "With 'new', the keyspace gets a group of its own: its own log, leader,"
+                            + " revisions and leases. Default: ${DEFAULT-VALUE}")
+    private String group;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            defaultValue = "",
+            description = "The consensus engine of the new group. Default: that of group 1")
+    private String engine;
+
+    @Mixin private KeyspaceOptions options;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        KeyspaceResult result = create(client.keyspaces());
+        streams.line(KeyspaceFormatter.text(result, wantsJson()));
+        return ExitCode.DONE;
+    }
+
+    private KeyspaceResult create(Keyspaces keyspaces) {
+        if (replication == Replication.quorum) {
+            rejectOptions("with '--replication quorum'", "--group", "--engine");
+            return keyspaces.createQuorum(name, options.limits(), ring.settings());
+        }
+        rejectOptions("without '--replication quorum'", "--copies", "--r", "--w", "--conflict");
+        if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
+        if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
+        rejectOptions("without '--group new'", "--engine");
+        return keyspaces.create(name, options.limits());
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.cli.kv;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.Keys;
+import io.quorate.client.Kv;
+import io.quorate.client.KvException;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.core.Reason;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Deletes a range that is too large for one change in parts, each of them as one change. */
+final class ChunkedRangeDelete {
+
+    private static final int KEYS_MAX = 5_000;
+
+    private final Kv store;
+    private final Bytes end;
+    private Bytes start;
+    private int keys = KEYS_MAX;
+    private final AtomicLong count = new AtomicLong();
+
+    ChunkedRangeDelete(Kv store, Keys.Range range) {
+        this.store = store;
+        this.start = range.start();
+        this.end = range.end();
+    }
+
+    /** How many keys are deleted so far. */
+    long count() {
+        return count.get();
+    }
+
+    /** Deletes the whole range, and returns the response of the last part with the count of all. */
+    DeleteResult run() {
+        while (true) {
+            Bytes next = next();
+            try {
+                DeleteResult part = store.delete(Keys.between(start, next));
+                long all = count.addAndGet(part.count());
+                if (next.equals(end)) return new DeleteResult(part.header(), all);
+                start = next;
+            } catch (KvException why) {
+                // Large values: fewer of them are in a change.
+                if (why.reason() != Reason.TOO_LARGE || keys == 1) throw why;
+                keys = Math.max(1, keys / 4);
+            }
+        }
+    }
+
+    /** The first key after the next part, or the end of the range. */
+    private Bytes next() {
+        var query = RangeQuery.between(start, end).keysOnly().limitedTo(keys + 1L);
+        var found = store.range(query).kvs();
+        return found.size() > keys ? found.getLast().key() : end;
+    }
+}

@@ -1,0 +1,160 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.base.WriteQuorumOptions;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.HeaderFormatter;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.Header;
+import io.quorate.client.Keys;
+import io.quorate.client.Kv;
+import io.quorate.client.KvException;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+@Command(
+        name = "delete",
+        customSynopsis = {
+            "kvctl delete [OPTIONS] KEY...",
+            "       kvctl delete [OPTIONS] --prefix PREFIX",
+            "       kvctl delete [OPTIONS] --range START END"
+        },
+        description = "Deletes a key, several keys, or all keys of a range.",
+        footer = {
+            "",
+            "If none of the keys exists, the exit code is 1. One change deletes at most 128 named",
+            "keys or 10,000 keys of a range, with 2 MiB of values. More are deleted in parts, each",
+            "as one change. If that ends early, kvctl says how many keys are deleted, and the exit",
+            "code is 4.",
+            "",
+            "Examples:",
+            "  kvctl delete greeting",
+            "  kvctl delete host port          these two keys",
+            "  kvctl delete --prefix user/     all keys that begin with user/",
+            "  kvctl delete --range a m        all keys from a up to m, without m",
+            "  kvctl delete -- -key            a key that begins with '-'"
+        })
+public final class DeleteCommand extends WriteCommand {
+
+    @Mixin private KeyOptions named;
+
+    @Parameters(index = "1..*", paramLabel = "KEY", description = "More keys.")
+    private List<String> more = List.of();
+
+    @Option(
+            names = "--atomic",
+            description = "Refuse what is too large for one change, and delete nothing.")
+    private boolean isAtomic;
+
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description =
+                    "In a quorum keyspace: how many replicas are asked what to delete."
+                            + " Default: its own R, or W if that is less")
+    private Optional<Integer> r;
+
+    @Mixin private WriteQuorumOptions writeQuorum;
+
+    @Mixin private SeenOption seen;
+
+    @Override
+    protected QuorumOptions quorum() {
+        return r.map(writeQuorum.options()::withR).orElseGet(writeQuorum::options);
+    }
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        Keys unwanted = named.keys();
+        if (seen.context().isPresent()) {
+            rejectOptions("with --seen", "--r");
+            if (!(unwanted instanceof Keys.One(Bytes key)) || !more.isEmpty()) {
+                throw usageError("--seen takes one key");
+            }
+            return report(unwanted, store.delete(key, seen.context().get()), streams);
+        }
+        if (unwanted instanceof Keys.One(Bytes first) && !more.isEmpty()) {
+            var all = Stream.concat(Stream.of(first), more.stream().map(Subcommand::bytes));
+            return deleteAll(store, all.distinct().toList(), streams);
+        }
+        DeleteResult result;
+        try {
+            result = store.delete(unwanted);
+        } catch (KvException why) {
+            boolean hasParts = unwanted instanceof Keys.Range && !isAtomic;
+            if (why.reason() != Reason.TOO_LARGE || !hasParts) throw why;
+            var parts = new ChunkedRangeDelete(store, (Keys.Range) unwanted);
+            try (var _ = ProgressLine.show(streams, "delete", parts::count)) {
+                result = parts.run();
+            } catch (KvException ended) {
+                if (parts.count() == 0) throw ended;
+                return reportPartial(parts.count() + " keys are deleted", ended, streams);
+            }
+        }
+        return report(unwanted, result, streams);
+    }
+
+    private int deleteAll(Kv store, List<Bytes> keys, Streams streams) throws IOException {
+        Keys first = Keys.of(keys.getFirst());
+        if (isAtomic) {
+            var deletes = keys.stream().map(Keys::of).<Txn.Operation>map(Txn::delete).toList();
+            TxnResult whole = store.txn(new Txn(List.of(), deletes, List.of()));
+            return report(
+                    first, new DeleteResult(whole.header(), WriteBatcher.changed(whole)), streams);
+        }
+        var writes = new WriteBatcher(store);
+        try {
+            keys.forEach(writes::delete);
+            Header last = writes.flush().orElseThrow();
+            return report(first, new DeleteResult(last, writes.count()), streams);
+        } catch (KvException ended) {
+            if (writes.count() == 0) throw ended;
+            return reportPartial(writes.count() + " keys are deleted", ended, streams);
+        }
+    }
+
+    private int report(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
+        // The replica that takes a delete may not have the values of its context yet.
+        boolean isDeleted = result.deleted() || seen.context().isPresent();
+        if (wantsJson()) {
+            var json = new Json().object().field("deleted", isDeleted);
+            json.field("count", result.count());
+            streams.line(json.header(result.header()).end().toString());
+        } else if (isDeleted) {
+            boolean isOne = unwanted instanceof Keys.One && more.isEmpty();
+            String count = isOne ? "" : " " + result.count() + " keys";
+            streams.line("deleted" + count + HeaderFormatter.ofWrite(result.header()));
+        } else {
+            streams.err()
+                    .println(
+                            "kvctl delete: not found: there was no "
+                                    + (more.isEmpty() ? describe(unwanted) : "key of these names")
+                                    + "; nothing was changed.");
+        }
+        return isDeleted ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private static String describe(Keys keys) {
+        return switch (keys) {
+            case Keys.One one -> "key '" + Text.escaped(one.key()) + "'";
+            case Keys.Range _ -> "key in the range";
+        };
+    }
+}

@@ -1,0 +1,180 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.ReadQuorumOptions;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.HeaderFormatter;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.ConflictException;
+import io.quorate.client.Consistency;
+import io.quorate.client.GetResult;
+import io.quorate.client.Header;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.Siblings;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+
+@Command(
+        name = "get",
+        description = "Prints the value of a key, byte for byte, and then a newline.",
+        footer = {
+            "",
+            "If a key does not exist, the exit code is 1. Several keys are read at one revision.",
+            "Each is printed on a line with a tab and its value, as 'kvctl range' does.",
+            "",
+            "In a quorum keyspace a key may have several values. Each is then printed on such a",
+            "line, and the exit code is 10. Several keys are read one after the other there.",
+            "",
+            "Examples:",
+            "  kvctl get greeting",
+            "  kvctl get host port                         two keys at one revision",
+            "  kvctl get --raw picture > picture.png       no newline after the value",
+            "  kvctl get -o json greeting                  with revisions, and who answered",
+            "  kvctl get --consistency eventual greeting   what any one member has, at once",
+            "  kvctl get --revision 17 greeting            the value as it was at revision 17",
+            "  kvctl get --max-staleness 2s greeting       as it was at most 2 seconds ago",
+            "  kvctl get --session mine greeting           at least what this session has seen",
+            "  kvctl get --explain greeting                also say how fresh the answer is"
+        })
+public final class GetCommand extends KvCommand {
+
+    @Parameters(arity = "1..*", paramLabel = "KEY", description = "The key, or several.")
+    private List<String> keys;
+
+    @Option(names = "--raw", description = "Print no newline after the value.")
+    private boolean raw;
+
+    @Option(
+            names = "--explain",
+            description =
+                    "Say on standard error which member answered, and how fresh the answer is.")
+    private boolean explain;
+
+    @Mixin private ReadQuorumOptions readQuorum;
+
+    @Override
+    protected QuorumOptions quorum() {
+        return readQuorum.over(QuorumOptions.DEFAULT);
+    }
+
+    @Override
+    public Set<SharedOption> uses() {
+        return EnumSet.allOf(SharedOption.class);
+    }
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        if (isSeveral()) rejectOptions("with several keys", "--raw");
+        int code = ExitCode.DONE;
+        Optional<Header> firstRead = Optional.empty();
+        for (Bytes key : keys.stream().map(Subcommand::bytes).toList()) {
+            try {
+                GetResult result =
+                        firstRead.isPresent() ? asOf(firstRead.get(), key) : store.get(key);
+                if (firstRead.isEmpty()) explain(result.header(), streams);
+                if (result.header().quorum().isEmpty()) firstRead = Optional.of(result.header());
+                if (!printResult(key, result, streams))
+                    code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
+            } catch (ConflictException conflict) {
+                printSiblings(key, conflict.siblings(), streams);
+                code = ExitCode.CONFLICT;
+            }
+        }
+        return code;
+    }
+
+    private void explain(Header header, Streams streams) {
+        if (explain) streams.err().println(HeaderFormatter.describe(header));
+    }
+
+    private void printSiblings(Bytes key, Siblings found, Streams streams) throws IOException {
+        explain(found.header(), streams);
+        if (wantsJson()) {
+            var json = new Json().object().field("found", true).field("key", key).list("siblings");
+            found.values().forEach(value -> json.object().field("value", value).end());
+            streams.line(json.endList().header(found.header()).end().toString());
+            return;
+        }
+        String name = Text.escaped(key);
+        for (Bytes value : found.values()) streams.line(name + "\t" + Text.escaped(value));
+        streams.flush();
+        streams.err()
+                .printf(
+                        "kvctl get: the key '%s' has %d values. Merge them with '%s'.%n",
+                        name, found.values().size(), resolveCommand(key, found));
+    }
+
+    /** Complete but for the merged value, and for the cluster that this command has asked. */
+    private String resolveCommand(Bytes key, Siblings found) {
+        var words = new StringJoiner(" ").add("kvctl resolve --seen " + found.context());
+        if (isGiven("--context"))
+            words.add("--context " + Text.word(bytes(globals().context().orElseThrow())));
+        if (isGiven("--endpoints"))
+            words.add("--endpoints " + Text.word(bytes(String.join(",", globals().endpoints()))));
+        words.add("--keyspace " + Text.word(bytes(globals().keyspace())));
+        if (Text.escaped(key).startsWith("-")) words.add("--");
+        return words.add(Text.word(key)).add("VALUE").toString();
+    }
+
+    private boolean isSeveral() {
+        return keys.size() > 1;
+    }
+
+    /** Reads a key in the state that an earlier read has shown. Revision 0 has no keys. */
+    private GetResult asOf(Header earlier, Bytes key) {
+        if (earlier.revision() == 0) return new GetResult(earlier, Optional.empty());
+        var then = client().options().withConsistency(Consistency.atRevision(earlier.revision()));
+        return client().with(then).get(key);
+    }
+
+    /** Returns whether the key exists. */
+    private boolean printResult(Bytes key, GetResult result, Streams streams) throws IOException {
+        if (wantsJson()) streams.line(json(key, result));
+        else if (result.kv().isPresent()) print(result.kv().get(), streams);
+        else streams.err().println(notFound("get", key, result));
+        return result.kv().isPresent();
+    }
+
+    private void print(KeyValue kv, Streams streams) throws IOException {
+        if (isSeveral()) {
+            streams.line(Text.escaped(kv.key()) + "\t" + Text.escaped(kv.value()));
+            return;
+        }
+        streams.write(kv.value().toArray());
+        if (!raw) streams.write(new byte[] {'\n'});
+    }
+
+    private String json(Bytes key, GetResult result) {
+        var json = new Json().object().field("found", result.kv().isPresent());
+        result.kv().ifPresent(json::fields);
+        if (result.kv().isEmpty() && isSeveral()) json.field("key", key);
+        return json.header(result.header()).end().toString();
+    }
+
+    private static String notFound(String verb, Bytes key, GetResult result) {
+        return "kvctl "
+                + verb
+                + ": not found: there is no key '"
+                + Text.escaped(key)
+                + (result.header().quorum().isPresent()
+                        ? "'"
+                        : "' at revision " + result.header().revision())
+                + ".";
+    }
+}

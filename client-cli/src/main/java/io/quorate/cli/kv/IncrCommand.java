@@ -1,0 +1,124 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Bytes;
+import io.quorate.client.Compare;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.KvException;
+import io.quorate.client.Limits;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+@Command(
+        name = "incr",
+        description = "Adds to the number that a key holds, and prints the sum.",
+        footer = {
+            "",
+            "The value is a decimal number of 64 bits. A key that does not exist counts as 0. For",
+            "any other value, or if the sum does not fit, the exit code is 1. Callers at the same",
+            "time lose no addition. The key keeps its lease, or the rest of its time to live.",
+            "",
+            "Examples:",
+            "  kvctl incr visits",
+            "  kvctl incr stock -3"
+        })
+public final class IncrCommand extends WriteCommand {
+
+    private static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+    /** Callers that have met on a key pause for a random time, so that they do not meet again. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "BY",
+            defaultValue = "1",
+            description = "What to add. It may be negative. Default: 1")
+    private long addend;
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        long deadline = System.nanoTime() + globals().timeout().toNanos();
+        do {
+            // A stale read in a session only costs an attempt, because the compare fails.
+            Optional<KeyValue> found = store.get(bytes(key)).kv();
+            long sum;
+            try {
+                sum = Math.addExact(found.map(IncrCommand::number).orElse(0L), addend);
+            } catch (NumberFormatException other) {
+                return reject(
+                        "NOT_A_NUMBER", "the value is not a whole number of 64 bits", streams);
+            } catch (ArithmeticException overflow) {
+                return reject("OVERFLOW", "the sum does not fit into 64 bits", streams);
+            }
+            Optional<TxnResult> done =
+                    compareAndSet(found, sum).map(store::txn).filter(TxnResult::succeeded);
+            if (done.isPresent()) {
+                var json = new Json().object().field("sum", sum).header(done.get().header());
+                streams.line(wantsJson() ? json.end().toString() : Long.toString(sum));
+                return ExitCode.DONE;
+            }
+            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MAX));
+        } while (System.nanoTime() - deadline < 0);
+        String why = "the key kept changing or was about to expire; nothing was changed. Try again";
+        printError("DEADLINE_PASSED", why, streams);
+        return ExitCode.UNREACHABLE;
+    }
+
+    private static long number(KeyValue kv) {
+        return Long.parseLong(kv.value().text().orElse("").strip());
+    }
+
+    /**
+     * The transaction that stores the sum if the key is still as it was found. Empty in the key's
+     * last second: a put would lengthen its life, and a busy counter would never expire.
+     */
+    private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
+        Bytes name = bytes(key);
+        Bytes value = Bytes.utf8(Long.toString(sum));
+        long revision = found.map(KeyValue::modRevision).orElse(0L);
+        long lease = found.map(KeyValue::lease).orElse(0L);
+        Txn unchanged = Txn.when(Compare.unchangedSince(name, revision));
+        if (lease < Limits.OWN_LEASE_MIN) {
+            return Optional.of(unchanged.then(Txn.put(name, value, lease)));
+        }
+        Duration left = timeLeft(lease);
+        if (left.compareTo(TTL_MIN) < 0) return Optional.empty();
+        return Optional.of(unchanged.then(Txn.put(name, value, left)));
+    }
+
+    private Duration timeLeft(long lease) {
+        try {
+            return client().leases().timeToLive(lease).left();
+        } catch (OutcomeUnknownException lost) {
+            return Duration.ZERO; // Nothing was written yet, so the next attempt asks again.
+        } catch (KvException why) {
+            if (why.reason() != Reason.LEASE_NOT_FOUND) throw why;
+            return Duration.ZERO;
+        }
+    }
+
+    private int reject(String reason, String why, Streams streams) {
+        printError(reason, why + "; nothing was changed", streams);
+        return ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+}

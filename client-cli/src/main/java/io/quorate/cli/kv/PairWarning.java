@@ -1,0 +1,30 @@
+package io.quorate.cli.kv;
+
+import java.util.regex.Pattern;
+
+/** A sign that a line of a {@link PairFile} comes from a spreadsheet, and is not what was meant. */
+enum PairWarning {
+    EXTRA_COLUMN("[^\t]*\t[^\t]*\t", "a second tab, and all after it, is stored in the value"),
+    QUOTES("\"[^\t]*\"\t|[^\t]*\t\".*\"$", "the quotes are stored too"),
+    HEADER("(?i)\"?(key|name|id)s?\"?\t\"?val(ue)?s?\"?(\t|$)", "the header is stored as a pair"),
+    SPACES("( [^\t]*|[^\t]* )\t", "the spaces around the key are stored too"),
+    WINDOWS_PATH(
+            "([^\t]*\t)?\"?[A-Za-z]:\\\\[nrtx]",
+            "a backslash begins an escape, such as \\n; write \\\\ for a backslash");
+
+    private final Pattern pattern;
+    private final String message;
+
+    PairWarning(String pattern, String message) {
+        this.pattern = Pattern.compile(pattern, Pattern.DOTALL);
+        this.message = message;
+    }
+
+    boolean appliesTo(String line) {
+        return pattern.matcher(line).lookingAt();
+    }
+
+    String message() {
+        return message;
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.cli.kv;
+
+import io.quorate.client.RangeQuery;
+import io.quorate.client.RangeQuery.Direction;
+import io.quorate.client.RangeQuery.Revisions;
+import io.quorate.client.RangeQuery.SortBy;
+
+import picocli.CommandLine.Option;
+
+/** Which keys of a range are printed, and in which order. */
+final class RangeOptions {
+
+    enum By {
+        key(SortBy.KEY),
+        version(SortBy.VERSION),
+        create(SortBy.CREATE_REVISION),
+        mod(SortBy.MOD_REVISION),
+        value(SortBy.VALUE);
+
+        private final SortBy onWire;
+
+        By(SortBy onWire) {
+            this.onWire = onWire;
+        }
+    }
+
+    enum Order {
+        asc(Direction.ASCENDING),
+        desc(Direction.DESCENDING);
+
+        private final Direction onWire;
+
+        Order(Direction onWire) {
+            this.onWire = onWire;
+        }
+    }
+
+    @Option(
+            names = "--sort-by",
+            paramLabel = "WHAT",
+            defaultValue = "key",
+            description =
+                    "What to sort by: key, value, version, or the revision that created"
+                            + " (create) or last changed (mod) the key. Default: ${DEFAULT-VALUE}")
+    private By sortBy;
+
+    @Option(
+            names = "--order",
+            paramLabel = "asc|desc",
+            defaultValue = "asc",
+            description = "Sort ascending or descending. Default: ${DEFAULT-VALUE}")
+    private Order order;
+
+    @Option(
+            names = "--min-mod-revision",
+            paramLabel = "R",
+            defaultValue = "0",
+            description = "Only keys whose last change was at revision R or later.")
+    private long minMod;
+
+    @Option(
+            names = "--max-mod-revision",
+            paramLabel = "R",
+            defaultValue = "0",
+            description =
+                    "Only keys whose last change was at revision R or earlier. Default: 0,"
+                            + " which means no bound")
+    private long maxMod;
+
+    @Option(
+            names = "--min-create-revision",
+            paramLabel = "R",
+            defaultValue = "0",
+            description = "Only keys that were created at revision R or later.")
+    private long minCreate;
+
+    @Option(
+            names = "--max-create-revision",
+            paramLabel = "R",
+            defaultValue = "0",
+            description =
+                    "Only keys that were created at revision R or earlier. Default: 0, which"
+                            + " means no bound")
+    private long maxCreate;
+
+    /**
+     * Applies the options to a range.
+     *
+     * @throws IllegalArgumentException if a revision is negative
+     */
+    RangeQuery of(RangeQuery whole) {
+        return whole.sortedBy(sortBy.onWire, order.onWire)
+                .within(new Revisions(minMod, maxMod, minCreate, maxCreate));
+    }
+}

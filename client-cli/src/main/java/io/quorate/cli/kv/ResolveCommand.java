@@ -1,0 +1,81 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.ReadQuorumOptions;
+import io.quorate.cli.base.WriteQuorumOptions;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.HeaderFormatter;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Bytes;
+import io.quorate.client.Header;
+import io.quorate.client.KeyContext;
+import io.quorate.client.Kv;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+
+@Command(
+        name = "resolve",
+        description = "Replaces the values of a key in a quorum keyspace with one.",
+        footer = {
+            "",
+            "It reads the key, and replaces all values that it finds. With --seen it replaces only",
+            "those that 'kvctl get' has shown you, and a value that came later stays beside yours.",
+            "",
+            "Examples:",
+            "  kvctl resolve --keyspace carts anna eggs,tea"
+        })
+public final class ResolveCommand extends KvCommand {
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "VALUE",
+            description = "The merged value. '-' reads it from standard input.")
+    private String value;
+
+    @Mixin private ReadQuorumOptions readQuorum;
+
+    @Mixin private WriteQuorumOptions writeQuorum;
+
+    @Mixin private SeenOption seen;
+
+    @Override
+    protected QuorumOptions quorum() {
+        return readQuorum.over(writeQuorum.options());
+    }
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        if (seen.context().isPresent()) rejectOptions("with --seen", "--r", "--repair");
+        Bytes merged = PutCommand.value(value, streams);
+        Header stored =
+                seen.context()
+                        .map(replaced -> store.put(bytes(key), merged, replaced).header())
+                        .orElseGet(() -> replaceAll(store, merged));
+        String json = new Json().object().header(stored).end().toString();
+        streams.line(wantsJson() ? json : "stored" + HeaderFormatter.ofWrite(stored));
+        return ExitCode.DONE;
+    }
+
+    /** Other writers may fill the key between the read and the write. Then it reads again. */
+    private Header replaceAll(Kv store, Bytes merged) {
+        long end = System.nanoTime() + globals().timeout().toNanos();
+        while (true) {
+            KeyContext replaced = store.siblings(bytes(key)).context();
+            try {
+                return store.put(bytes(key), merged, replaced).header();
+            } catch (NotDoneException why) {
+                if (why.reason() != Reason.SIBLINGS_FULL || System.nanoTime() - end >= 0) throw why;
+            }
+        }
+    }
+}

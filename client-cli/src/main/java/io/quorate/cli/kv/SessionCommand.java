@@ -1,0 +1,117 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
+import io.quorate.client.Token;
+import io.quorate.client.core.Floors;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+
+@Command(
+        name = "session",
+        customSynopsis = {
+            "kvctl session show FILE|TOKEN",
+            "       kvctl session merge FILE|TOKEN FILE|TOKEN"
+        },
+        description = "Shows what a session has read and written, or merges two sessions.",
+        footer = {
+            "",
+            "A session is a file that '--session' keeps, or the token in it.",
+            "",
+            "show    prints in words which revisions the session has read and written.",
+            "merge   prints the token of a session that has read and written all that both have.",
+            "",
+            "The command works without the cluster. It refuses a token that was cut or changed.",
+            "",
+            "Examples:",
+            "  kvctl session show mine",
+            "  kvctl session merge mine theirs > both",
+            "  kvctl get --session both greeting"
+        })
+public final class SessionCommand extends Subcommand {
+
+    enum Action {
+        show,
+        merge
+    }
+
+    @Parameters(
+            index = "0",
+            paramLabel = "ACTION",
+            description = "What to do: ${COMPLETION-CANDIDATES}.")
+    private Action action;
+
+    @Parameters(index = "1", paramLabel = "FILE|TOKEN", description = "A session.")
+    private String first;
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "FILE|TOKEN",
+            description = "With merge: the other session.")
+    private Optional<String> second;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return EnumSet.of(SharedOption.OUTPUT);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if ((action == Action.merge) != second.isPresent()) {
+            throw usageError("show takes one session, and merge takes two");
+        }
+        try {
+            Token token = token(first);
+            if (second.isPresent()) token = token.merge(token(second.get()));
+            streams.line(
+                    switch (action) {
+                        case show -> wantsJson() ? json(token) : token.words();
+                        case merge -> wantsJson() ? json(token) : token.toString();
+                    });
+            return ExitCode.DONE;
+        } catch (IllegalArgumentException refused) {
+            throw usageError(refused.getMessage());
+        }
+    }
+
+    private static Token token(String argument) throws IOException {
+        Path file = Path.of(argument);
+        if (Files.exists(file)) return SessionFile.read(file);
+        if (argument.matches("(?s)q[0-9]\\..*")) return Token.parse(argument);
+        throw new IllegalArgumentException("there is no file " + argument);
+    }
+
+    private static String json(Token token) {
+        Floors floors = token.floors();
+        var json =
+                new Json()
+                        .object()
+                        .field("token", token.toString())
+                        .field("cluster_id", HexFormat.of().toHexDigits(floors.clusterId()))
+                        .field("epoch", floors.epoch())
+                        .list("groups");
+        floors.groups()
+                .forEach(
+                        (group, floor) ->
+                                json.object()
+                                        .field("group", (long) group)
+                                        .field("read", floor.read())
+                                        .field("write", floor.write())
+                                        .end());
+        return json.endList().end().toString();
+    }
+}

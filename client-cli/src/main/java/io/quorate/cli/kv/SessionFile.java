@@ -1,0 +1,162 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.TempFileName;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.client.KvClient;
+import io.quorate.client.Session;
+import io.quorate.client.Token;
+import io.quorate.client.core.Guarantee;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Saves a session token in a file from one command to the next. */
+final class SessionFile {
+
+    /** No token is longer. */
+    private static final int BYTES_MAX = 128 << 10;
+
+    @Option(
+            names = "--session",
+            paramLabel = "FILE",
+            description =
+                    "Continue the session in FILE, and save there what the command reads and"
+                            + " writes. FILE is created if it does not exist. Any member that has"
+                            + " caught up with the session answers its reads.")
+    private Optional<Path> file;
+
+    @Option(
+            names = "--guarantees",
+            split = ",",
+            paramLabel = "G,...",
+            hideParamSyntax = true,
+            converter = Names.class,
+            description =
+                    "What the session guarantees: read-your-writes, monotonic-reads,"
+                            + " monotonic-writes, writes-follow-reads. Default: all of them")
+    private List<Guarantee> guarantees = List.of();
+
+    /** Reads guarantees as people write them. */
+    static final class Names implements ITypeConverter<Guarantee> {
+
+        @Override
+        public Guarantee convert(String text) {
+            for (Guarantee each : Guarantee.values()) {
+                if (name(each).equals(text)) return each;
+            }
+            throw new TypeConversionException(
+                    "'"
+                            + text
+                            + "' is not a guarantee; the guarantees are "
+                            + Stream.of(Guarantee.values())
+                                    .map(Names::name)
+                                    .collect(Collectors.joining(", ")));
+        }
+
+        private static String name(Guarantee guarantee) {
+            return guarantee.words().replace(' ', '-');
+        }
+    }
+
+    /** Whether the command belongs to a session. */
+    boolean isNamed() {
+        return file.isPresent();
+    }
+
+    boolean hasGuarantees() {
+        return !guarantees.isEmpty();
+    }
+
+    /**
+     * Continues the session in the file.
+     *
+     * @throws IllegalArgumentException if the file has no valid token
+     */
+    Session open(KvClient client) throws IOException {
+        Set<Guarantee> promised =
+                guarantees.isEmpty() ? EnumSet.allOf(Guarantee.class) : EnumSet.copyOf(guarantees);
+        return client.session(read(file.orElseThrow())).with(promised);
+    }
+
+    /** Saves the session, merged with what another command has saved in the file meanwhile. */
+    void save(Session session) throws IOException {
+        Path path = file.orElseThrow();
+        try {
+            if (isSaved(session, path)) return;
+            // A symbolic link stays one: others may use the file by its own name.
+            Path real = Files.exists(path) ? path.toRealPath() : path;
+            try (var _ = LockFile.acquire(real)) {
+                if (!isSaved(session, real)) write(real, session.token());
+            }
+        } catch (IOException | IllegalArgumentException notSaved) {
+            throw new IOException(
+                    "the command was done, but the session could not be saved in "
+                            + path
+                            + ": "
+                            + FileErrors.reason(notSaved),
+                    notSaved);
+        }
+    }
+
+    /** Merges the file into the session, and says whether the file has it all already. */
+    private static boolean isSaved(Session session, Path path) throws IOException {
+        Token there = read(path);
+        session.merge(there);
+        return session.token().equals(there);
+    }
+
+    /**
+     * The token in a file. Without a file, or with an empty one as of mktemp, a new session begins.
+     *
+     * @throws IllegalArgumentException if the file has no valid token
+     */
+    static Token read(Path path) throws IOException {
+        FileErrors.checkIsNoDirectory(path);
+        try {
+            if (Files.size(path) == 0) return Token.NONE;
+            if (Files.size(path) > BYTES_MAX) throw new IllegalArgumentException("it is too long");
+            return Token.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
+        } catch (NoSuchFileException begins) {
+            return Token.NONE;
+        } catch (IllegalArgumentException mangled) {
+            throw new IllegalArgumentException(
+                    "the session in " + path + " cannot be read: " + mangled.getMessage(), mangled);
+        }
+    }
+
+    /**
+     * Replaces the file at once: a reader finds the old token or the new one, even after a crash.
+     */
+    private static void write(Path path, Token token) throws IOException {
+        Path temp = TempFileName.of(path);
+        try (var channel =
+                FileChannel.open(
+                        temp,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE)) {
+            var text = StandardCharsets.US_ASCII.encode(token + "\n");
+            while (text.hasRemaining()) channel.write(text);
+            channel.force(true);
+            Files.move(temp, path, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temp);
+        }
+    }
+}

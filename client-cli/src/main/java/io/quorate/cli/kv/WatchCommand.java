@@ -1,0 +1,284 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.DurationConverter;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.CoalescedUpdate;
+import io.quorate.client.CoalescingWatch;
+import io.quorate.client.KeyChange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Keys;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchQuery;
+import io.quorate.client.WatchUpdate;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+@Command(
+        name = "watch",
+        customSynopsis = {
+            "kvctl watch [OPTIONS] KEY",
+            "       kvctl watch [OPTIONS] --prefix PREFIX",
+            "       kvctl watch [OPTIONS] --range START END"
+        },
+        description = "Prints each change of some keys once, in order, as it is made.",
+        footer = {
+            "",
+            "Each line has the revision, PUT or DELETE, the key and, for a put, the value, with",
+            "tabs between them. --prev adds the value before the change. Special characters are",
+            "printed as \\xNN. With '-o json', each line is an object that has all bytes in",
+            "base64.",
+            "",
+            "The watch runs until Ctrl-C, and then ends with exit code 0, or until nobody reads",
+            "its output any more. If its member fails, it goes on at another one. --timeout limits",
+            "only how long it may take to begin, except with --count.",
+            "",
+            "If the changes at --from were compacted away, the watch fails. With --coalesce it",
+            "prints the current keys instead, and then goes on with changes:",
+            "  R RESET            forget all keys: the state at revision R follows",
+            "  M STATE KEY VALUE  one line for each key; M is the revision of its last change",
+            "  R LIVE             the state is complete: changes follow",
+            "",
+            "Examples:",
+            "  kvctl watch greeting                        every change from now on",
+            "  kvctl watch --prefix user/ --from 42        from revision 42 on, then new ones",
+            "  kvctl watch --range a m --filter delete     only puts",
+            "  kvctl watch greeting --count 1 --timeout 1m   wait a minute for one change",
+            "  kvctl watch --prefix '' --progress 10s      say at least every 10s how far it is",
+            "  kvctl watch --prefix '' --from 42 --coalesce"
+        })
+public final class WatchCommand extends Subcommand {
+
+    enum Filter {
+        put,
+        delete
+    }
+
+    @Mixin private KeyOptions named;
+
+    @Option(
+            names = {"--from-revision", "--from"},
+            paramLabel = "R",
+            defaultValue = "0",
+            description = "The first revision to show. Default: 0, which shows changes from now on")
+    private long from;
+
+    @Option(
+            names = "--prev",
+            description = "Also print the value that each change replaced or deleted.")
+    private boolean previous;
+
+    @Option(
+            names = "--filter",
+            paramLabel = "KIND",
+            description = "Leave out these changes: ${COMPLETION-CANDIDATES}.")
+    private Optional<Filter> filter;
+
+    @Option(
+            names = "--progress",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "While nothing changes, print a line 'R PROGRESS' at least this often: all"
+                            + " changes up to revision R have been printed.")
+    private Optional<Duration> progress;
+
+    @Option(
+            names = "--coalesce",
+            description =
+                    "If changes were compacted away, print the current keys instead of failing.")
+    private boolean coalesces;
+
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description =
+                    "End after N changes. If --timeout is given and ends before, the exit code is"
+                            + " 3.")
+    private Optional<Long> count;
+
+    /** How many changes are still to be shown. */
+    private long missing = Long.MAX_VALUE;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(
+                SharedOption.KEYSPACE, SharedOption.CONSISTENCY, SharedOption.MAX_STALENESS);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        WatchQuery query = query();
+        interruption().interruptWhenReaderExits();
+        try {
+            return coalesces ? coalesce(client, query, streams) : watch(client, query, streams);
+        } catch (KvException why) {
+            if (why.reason() == Reason.CANCELLED && wasInterrupted()) {
+                return interruption().exitCodeOfPrinting();
+            }
+            streams.flush();
+            if (why.reason() != Reason.CANCELLED || count.isEmpty()) throw why;
+            return reportTimeout(streams);
+        }
+    }
+
+    private int watch(KvClient client, WatchQuery query, Streams streams) throws IOException {
+        try (Watch watch = client.watch(query)) {
+            closeAtTimeout(watch::close);
+            while (missing > 0) show(watch.next(), streams);
+        }
+        return ExitCode.DONE;
+    }
+
+    private int coalesce(KvClient client, WatchQuery query, Streams streams) throws IOException {
+        try (CoalescingWatch watch = client.watchCoalescing(query)) {
+            closeAtTimeout(watch::close);
+            while (missing > 0) {
+                switch (watch.next()) {
+                    case CoalescedUpdate.Changed(WatchUpdate update) -> show(update, streams);
+                    case CoalescedUpdate.State state -> show(state, streams);
+                }
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Closes the watch when the time for --count ends. */
+    private void closeAtTimeout(Runnable close) {
+        if (count.isEmpty() || !isGiven("--timeout")) return;
+        long millis = globals().timeout().toMillis();
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(close);
+    }
+
+    private int reportTimeout(Streams streams) {
+        String why = missing + " of " + count.orElseThrow() + " changes did not come in time";
+        printError("DEADLINE_PASSED", why, streams);
+        return ExitCode.UNREACHABLE;
+    }
+
+    private void show(CoalescedUpdate.State state, Streams streams) throws IOException {
+        if (state.first()) streams.line(mark("reset", state.revision(), state.node()));
+        for (KeyValue kv : state.kvs()) streams.line(wantsJson() ? json(state, kv) : text(kv));
+        if (state.last()) streams.line(mark("live", state.revision(), state.node()));
+        streams.flush();
+    }
+
+    private WatchQuery query() {
+        Keys keys = named.keys();
+        if (keys instanceof Keys.Range(Bytes start, Bytes end)
+                && !end.isEmpty()
+                && start.equals(end)) {
+            throw usageError("START equals END, so the range is empty");
+        }
+        if (from < 0) throw usageError("--from must be 0 or more, not " + from);
+        missing = count.orElse(Long.MAX_VALUE);
+        if (missing < 1) throw usageError("--count must be 1 or more, not " + missing);
+        WatchQuery query = WatchQuery.of(keys).from(from);
+        if (previous) query = query.withPrevious();
+        if (filter.isPresent()) query = query.only(left(filter.get()));
+        try {
+            return progress.isPresent() ? query.withProgress(progress.get()) : query;
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec().commandLine(), wrong.getMessage(), wrong);
+        }
+    }
+
+    private static WatchQuery.Kinds left(Filter out) {
+        return switch (out) {
+            case put -> WatchQuery.Kinds.DELETES;
+            case delete -> WatchQuery.Kinds.PUTS;
+        };
+    }
+
+    /** Prints an update and flushes it, so that a reader sees each change at once. */
+    private void show(WatchUpdate update, Streams streams) throws IOException {
+        if (update.isMark() && progress.isEmpty()) return;
+        if (update.isMark()) streams.line(mark("progress", update.revision(), update.node()));
+        for (KeyChange change : update.changes()) {
+            if (missing == 0) break;
+            missing--;
+            streams.line(wantsJson() ? json(update, change) : text(update.revision(), change));
+        }
+        streams.flush();
+    }
+
+    /** A line that is not a change: {@code progress}, {@code reset} or {@code live}. */
+    private String mark(String type, long revision, String node) {
+        return wantsJson()
+                ? new Json()
+                        .object()
+                        .field("type", type)
+                        .field("revision", revision)
+                        .field("node", node)
+                        .end()
+                        .toString()
+                : revision + "\t" + type.toUpperCase(Locale.ROOT);
+    }
+
+    private static String text(KeyValue kv) {
+        return kv.modRevision()
+                + "\tSTATE\t"
+                + Text.escaped(kv.key())
+                + '\t'
+                + Text.escaped(kv.value());
+    }
+
+    private static String json(CoalescedUpdate.State state, KeyValue kv) {
+        return new Json()
+                .object()
+                .field("type", "state")
+                .field("revision", kv.modRevision())
+                .fields(kv)
+                .field("node", state.node())
+                .end()
+                .toString();
+    }
+
+    private String text(long revision, KeyChange change) {
+        var line = new StringBuilder().append(revision);
+        switch (change) {
+            case KeyChange.Put put ->
+                    line.append("\tPUT\t")
+                            .append(Text.escaped(put.key()))
+                            .append('\t')
+                            .append(Text.escaped(put.kv().value()));
+            case KeyChange.Delete delete ->
+                    line.append("\tDELETE\t").append(Text.escaped(delete.key()));
+        }
+        change.previous().ifPresent(kv -> line.append('\t').append(Text.escaped(kv.value())));
+        return line.toString();
+    }
+
+    private static String json(WatchUpdate update, KeyChange change) {
+        var json = new Json().object();
+        switch (change) {
+            case KeyChange.Put put ->
+                    json.field("type", "put").field("revision", update.revision()).fields(put.kv());
+            case KeyChange.Delete delete ->
+                    json.field("type", "delete")
+                            .field("revision", update.revision())
+                            .field("key", delete.key());
+        }
+        change.previous().ifPresent(kv -> json.object("previous").fields(kv).end());
+        return json.field("node", update.node()).end().toString();
+    }
+}

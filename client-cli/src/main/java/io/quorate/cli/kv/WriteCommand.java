@@ -1,0 +1,31 @@
+package io.quorate.cli.kv;
+
+import io.quorate.client.Fence;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Option;
+
+import java.util.Optional;
+
+/** A subcommand that writes keys, behind a fence if one is given. */
+public abstract class WriteCommand extends KvCommand {
+
+    @Option(
+            names = "--fence",
+            paramLabel = "TOKEN",
+            description =
+                    "Write only while the lock of this fence is held. 'kvctl lock' and 'kvctl"
+                            + " elect' give out fences.")
+    private Optional<String> fence;
+
+    /** The client with the fence on all its writes, if there is one. */
+    @Override
+    final KvClient configure(KvClient client) {
+        if (fence.isEmpty()) return client;
+        try {
+            return client.with(client.options().withFence(Fence.parse(fence.get())));
+        } catch (IllegalArgumentException mangled) {
+            throw usageError(mangled.getMessage());
+        }
+    }
+}

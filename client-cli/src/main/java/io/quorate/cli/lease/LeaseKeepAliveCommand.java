@@ -1,0 +1,81 @@
+package io.quorate.cli.lease;
+
+import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.LeaseResult;
+import io.quorate.client.Leases;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+@Command(
+        name = "keep-alive",
+        description = "Renews a lease until Ctrl-C, three times within its time to live.",
+        footer = {
+            "",
+            "Examples:",
+            "  kvctl lease keep-alive 17",
+            "  kvctl lease keep-alive --once 17"
+        })
+final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
+
+    private static final int RENEWALS_PER_TTL = 3;
+
+    /** The pause after a renewal that failed. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
+    private long id;
+
+    @Option(names = "--once", description = "Renew the lease once, and end.")
+    private boolean once;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        var ended = new CountDownLatch(1);
+        interruption().onInterrupt(ended::countDown);
+        long validUntil = System.nanoTime();
+        Leases leases = inGroup(client).leases();
+        while (true) {
+            Duration pause = RETRY_PAUSE;
+            long sentNanos = System.nanoTime();
+            try {
+                LeaseResult lease = leases.keep(id);
+                // If the keyspace is made again, the same id is another lease there.
+                leases = client.inGroup(lease.header().group()).leases();
+                streams.line(
+                        wantsJson() ? LeaseFormatter.json(lease) : LeaseFormatter.describe(lease));
+                streams.flush();
+                validUntil = sentNanos + lease.ttl().toNanos();
+                pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
+            } catch (KvException why) {
+                // The lease outlives a short failure, as during an election.
+                boolean lasts = System.nanoTime() - validUntil < 0;
+                boolean isGone =
+                        why.reason() == Reason.LEASE_NOT_FOUND
+                                || why.reason() == Reason.KEYSPACE_NOT_FOUND;
+                if (!lasts || isGone) throw why;
+            }
+            if (once || isEnded(ended, pause)) return ExitCode.DONE;
+        }
+    }
+
+    private static boolean isEnded(CountDownLatch ended, Duration pause) {
+        try {
+            return ended.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.cli.lock;
+
+import io.quorate.cli.base.Arguments;
+
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Starts a process with arguments byte for byte, whatever the locale. Java writes arguments in the
+ * locale's charset, and a question mark for what the charset lacks. Without {@code LANG}, as in
+ * containers and cron jobs, it lacks all but ASCII.
+ */
+final class ByteExactCommandLine {
+
+    /** Java's name of the locale's charset. */
+    private static final String CHARSET_PROPERTY = "native.encoding";
+
+    /**
+     * Turns each argument from octal numbers into bytes, and becomes the command. The x keeps sh
+     * from dropping newlines at the end of an argument.
+     */
+    private static final String SCRIPT =
+            "for QUORATE_WORD do shift; QUORATE_WORD=$(printf %bx \"$QUORATE_WORD\");"
+                    + " set -- \"$@\" \"${QUORATE_WORD%x}\"; done; exec \"$@\"";
+
+    private ByteExactCommandLine() {}
+
+    /** The words themselves if Java can write them, or else a command that becomes them. */
+    static List<String> of(List<String> words) {
+        Charset charset = Charset.forName(System.getProperty(CHARSET_PROPERTY));
+        if (words.stream().allMatch(word -> charset.newEncoder().canEncode(word))) return words;
+        var command = new ArrayList<>(List.of("sh", "-c", SCRIPT, "sh"));
+        for (String word : words) command.add(octal(Arguments.bytes(word)));
+        return command;
+    }
+
+    private static String octal(byte[] bytes) {
+        var text = new StringBuilder();
+        for (byte b : bytes) {
+            String digits = Integer.toOctalString(b & 0xFF);
+            text.append("\\0").repeat('0', 3 - digits.length()).append(digits);
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,172 @@
+package io.quorate.cli.lock;
+
+import io.quorate.cli.output.Text;
+import io.quorate.client.Fence;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/**
+ * The child process that runs under a lock, and all processes that it has started. Each of them has
+ * the lock's fence in its environment, so kvctl finds it even if its parent has ended. They stay in
+ * the terminal's process group: they can read from the terminal, and Ctrl-C reaches them.
+ */
+final class ChildProcess {
+
+    /** The fences of all locks that a process runs under, with spaces between. */
+    private static final String LOCKS = "QUORATE_LOCKS";
+
+    private static final Path PROCESSES = Path.of("/proc");
+
+    /** How often to look for processes that still run. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How long a killed process may take to end: one that waits for a disk ends later. */
+    private static final long KILLED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long to wait for ended processes to be reaped: some init processes never do it. */
+    private static final long GONE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private final Process command;
+    private final String fence;
+    private final Set<ProcessHandle> ended = new LinkedHashSet<>();
+
+    private ChildProcess(Process command, String fence) {
+        this.command = command;
+        this.fence = fence;
+    }
+
+    /**
+     * Starts a command.
+     *
+     * @param input what it reads
+     * @throws IOException if it cannot be started
+     */
+    static ChildProcess start(List<String> command, Fence fence, Redirect input)
+            throws IOException {
+        var builder =
+                new ProcessBuilder(ByteExactCommandLine.of(command))
+                        .inheritIO()
+                        .redirectInput(input);
+        var environment = builder.environment();
+        String outer = environment.getOrDefault(LOCKS, "");
+        environment.put(LOCKS, (outer + " " + fence).strip());
+        environment.put("QUORATE_FENCE", fence.toString());
+        environment.put("QUORATE_LOCK_KEY", Text.escaped(fence.key()));
+        environment.put("QUORATE_LOCK_REVISION", Long.toString(fence.createRevision()));
+        return new ChildProcess(builder.start(), fence.toString());
+    }
+
+    /** The command itself. */
+    Process command() {
+        return command;
+    }
+
+    /**
+     * Ends all these processes, and what they start meanwhile: by SIGTERM, and after the grace time
+     * by SIGKILL. If the thread is interrupted, it kills them at once.
+     */
+    void terminate(Duration grace) {
+        Set<Long> signalled = new HashSet<>();
+        boolean isOver = signalUntilExit(grace.toNanos(), each -> signal(each, signalled));
+        boolean wasInterrupted = Thread.interrupted();
+        if (!isOver) signalUntilExit(KILLED_NANOS_MAX, ProcessHandle::destroyForcibly);
+        if (wasInterrupted) Thread.currentThread().interrupt();
+    }
+
+    /**
+     * Waits a little until the system no longer lists the ended processes, so that a script that
+     * looks for them after kvctl finds none.
+     */
+    void awaitGone() {
+        long terminate = System.nanoTime() + GONE_NANOS_MAX;
+        while (ended.stream().anyMatch(ChildProcess::isKnown)) {
+            if (System.nanoTime() - terminate > 0 || Thread.currentThread().isInterrupted()) return;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private static boolean isKnown(ProcessHandle process) {
+        return Files.exists(PROCESSES.resolve(Long.toString(process.pid())));
+    }
+
+    private static boolean signal(ProcessHandle process, Set<Long> signalled) {
+        return signalled.add(process.pid()) && process.destroy();
+    }
+
+    private interface Signaller {
+        boolean signal(ProcessHandle process);
+    }
+
+    /** Signals the running processes, again and again. Returns whether all have ended. */
+    private boolean signalUntilExit(long nanos, Signaller signaller) {
+        long terminate = System.nanoTime() + nanos;
+        while (true) {
+            Map<Long, ProcessHandle> alive = alive();
+            if (alive.isEmpty()) return true;
+            alive.values().forEach(signaller::signal);
+            ended.addAll(alive.values());
+            boolean isLate = System.nanoTime() - terminate > 0;
+            if (isLate || Thread.currentThread().isInterrupted()) return false;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    private Map<Long, ProcessHandle> alive() {
+        Map<Long, ProcessHandle> alive = new LinkedHashMap<>();
+        if (command.isAlive()) alive.put(command.pid(), command.toHandle());
+        Stream.concat(command.descendants(), marked())
+                .filter(ChildProcess::isRunning)
+                .forEach(process -> alive.put(process.pid(), process));
+        return alive;
+    }
+
+    /** An ended process that its parent has not reaped is still listed, but has no program. */
+    private static boolean isRunning(ProcessHandle process) {
+        return process.isAlive() && process.info().command().isPresent();
+    }
+
+    /** The processes with the fence in their environment; none if the system hides it. */
+    private Stream<ProcessHandle> marked() {
+        if (!Files.isDirectory(PROCESSES)) return Stream.empty();
+        var found = Stream.<ProcessHandle>builder();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
+            for (Path process : all) {
+                if (!isMarked(process)) continue;
+                long pid = Long.parseLong(process.getFileName().toString());
+                Optional<ProcessHandle> handle = ProcessHandle.of(pid);
+                handle.ifPresent(found);
+            }
+        } catch (IOException unreadable) {
+            return Stream.empty();
+        }
+        return found.build();
+    }
+
+    private boolean isMarked(Path process) {
+        try {
+            byte[] environment = Files.readAllBytes(process.resolve("environ"));
+            String text = new String(environment, StandardCharsets.ISO_8859_1);
+            return Stream.of(text.split("\0"))
+                    .filter(variable -> variable.startsWith(LOCKS + "="))
+                    .anyMatch(variable -> variable.contains(fence));
+        } catch (IOException notOurs) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.quorate.cli.lock;
+
+import io.quorate.cli.base.DurationConverter;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.ElectionListener;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Leader;
+import io.quorate.client.Leadership;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+
+@Command(
+        name = "elect",
+        customSynopsis = {
+            "kvctl elect [OPTIONS] NAME VALUE",
+            "       kvctl elect [OPTIONS] --listen NAME"
+        },
+        description = "Stands for election and leads until Ctrl-C, or shows who leads.",
+        footer = {
+            "",
+            "With VALUE, kvctl waits until it has won the election. It then prints the key and the",
+            "fence of its leadership, and leads until Ctrl-C. Give the fence to 'kvctl put',",
+            "'delete' and 'txn' as --fence: the cluster then refuses the write if another client",
+            "leads. If the leadership is lost, the exit code is 9.",
+            "",
+            "With --listen, kvctl prints a line for the leader and for each later one: the",
+            "revision at which it was elected, its key and its VALUE. The line is '-' while there",
+            "is no leader. With --listen --once it prints only the first line. The exit code is",
+            "then 1 if there is no leader.",
+            "",
+            "Examples:",
+            "  kvctl elect scheduler \"$(hostname)\"",
+            "  kvctl elect --listen scheduler",
+            "  kvctl elect --listen --once scheduler"
+        })
+public final class ElectCommand extends Subcommand {
+
+    /** How many changes of the leader may wait to be printed. */
+    private static final int NOTIFICATIONS_MAX = 64;
+
+    private sealed interface Notification {
+        record Leads(Optional<Leader> leader) implements Notification {}
+
+        record Ended(KvException why) implements Notification {}
+    }
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
+    private String name;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VALUE",
+            description = "What others see of the leader, such as its address.")
+    private Optional<String> value;
+
+    @Option(names = "--listen", description = "Show who leads, and do not stand for election.")
+    private boolean listen;
+
+    @Option(names = "--once", description = "With --listen: show only the current leader.")
+    private boolean once;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            defaultValue = "15s",
+            converter = DurationConverter.class,
+            description =
+                    "With VALUE: how long others wait for a new election if this kvctl dies."
+                            + " Default: 15s")
+    private Duration ttl;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (listen == value.isPresent()) throw usageError("give either VALUE or --listen");
+        if (once && !listen) throw usageError("--once needs --listen");
+        if (!listen) return campaign(client, streams);
+        rejectOptions("with --listen", "--ttl");
+        if (!once) return observe(client, streams);
+        Optional<Leader> leader = client.elections().leader(bytes(name)).leader();
+        streams.line(line(leader));
+        return leader.isPresent() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private int campaign(KvClient client, Streams streams) throws IOException {
+        interruption().onInterrupt(Thread.currentThread()::interrupt);
+        Leadership won =
+                client.elections().withTtl(ttl).campaign(bytes(name), bytes(value.orElseThrow()));
+        var holding =
+                new LockRunner(
+                        "elect",
+                        "the leadership",
+                        interruption(),
+                        streams,
+                        won::isLeading,
+                        won.lost(),
+                        won::resign);
+        LockRunner.printFence(won.fence(), streams, wantsJson());
+        return holding.untilInterrupted();
+    }
+
+    private int observe(KvClient client, Streams streams) throws IOException {
+        interruption().interruptWhenReaderExits();
+        BlockingQueue<Notification> notifications = new ArrayBlockingQueue<>(NOTIFICATIONS_MAX);
+        var listener =
+                new ElectionListener() {
+                    @Override
+                    public void leads(Optional<Leader> leader) {
+                        addLast(notifications, new Notification.Leads(leader));
+                    }
+
+                    @Override
+                    public void ended(KvException why) {
+                        addLast(notifications, new Notification.Ended(why));
+                    }
+                };
+        try (var _ = client.elections().observe(bytes(name), listener)) {
+            while (true) {
+                switch (notifications.take()) {
+                    case Notification.Leads(Optional<Leader> leader) -> {
+                        streams.line(line(leader));
+                        streams.flush();
+                    }
+                    case Notification.Ended(KvException why) -> {
+                        if (why.reason() == Reason.CANCELLED && wasInterrupted()) {
+                            return interruption().exitCodeOfPrinting();
+                        }
+                        throw why;
+                    }
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return ExitCode.DONE;
+        }
+    }
+
+    /** If the queue is full, drops the oldest change: only the latest leader counts. */
+    private static void addLast(BlockingQueue<Notification> all, Notification notifications) {
+        while (!all.offer(notifications)) all.poll();
+    }
+
+    private String line(Optional<Leader> leader) {
+        if (wantsJson()) {
+            var json = new Json().object();
+            leader.ifPresent(
+                    who ->
+                            json.field("create_revision", who.fence().createRevision())
+                                    .field("key", who.fence().key())
+                                    .field("value", who.value()));
+            return json.end().toString();
+        }
+        return leader.map(
+                        who ->
+                                who.fence().createRevision()
+                                        + "\t"
+                                        + Text.escaped(who.fence().key())
+                                        + "\t"
+                                        + Text.escaped(who.value()))
+                .orElse("-");
+    }
+}

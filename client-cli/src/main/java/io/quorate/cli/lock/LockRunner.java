@@ -1,0 +1,159 @@
+package io.quorate.cli.lock;
+
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Fence;
+import io.quorate.client.KvException;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Holds a lock or a leadership while a command runs or until Ctrl-C, and then releases it. */
+final class LockRunner {
+
+    /** The exit code of shells for a command that they cannot start. */
+    private static final int NOT_STARTED = 127;
+
+    /** How long a command may take to end itself when kvctl is interrupted. */
+    private static final Duration INTERRUPTED_GRACE = Duration.ofSeconds(2);
+
+    private final String verb;
+    private final String held;
+    private final Streams streams;
+    private final BooleanSupplier isHeld;
+    private final CompletableFuture<KvException> lost;
+    private final Supplier<CompletableFuture<Void>> release;
+    private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
+
+    /**
+     * @param verb the subcommand
+     * @param held what is held, in words
+     * @param isHeld whether it is still held, by this process's own clock
+     * @param lost completes when it is lost
+     * @param release releases it
+     */
+    LockRunner(
+            String verb,
+            String held,
+            Interruption interruption,
+            Streams streams,
+            BooleanSupplier isHeld,
+            CompletableFuture<KvException> lost,
+            Supplier<CompletableFuture<Void>> release) {
+        this.verb = verb;
+        this.held = held;
+        this.streams = streams;
+        this.isHeld = isHeld;
+        this.lost = lost;
+        this.release = release;
+        interruption.onInterrupt(() -> interrupted.complete(null));
+    }
+
+    /** Prints the key and the fence. */
+    static void printFence(Fence fence, Streams streams, boolean wantsJson) throws IOException {
+        if (wantsJson) {
+            streams.line(
+                    new Json()
+                            .object()
+                            .field("key", fence.key())
+                            .field("create_revision", fence.createRevision())
+                            .field("fence", fence.toString())
+                            .end()
+                            .toString());
+        } else {
+            streams.line("key\t" + Text.escaped(fence.key()));
+            streams.line("fence\t" + fence);
+        }
+        streams.flush();
+    }
+
+    /** Holds it until Ctrl-C. */
+    int untilInterrupted() {
+        waitFor(CompletableFuture.anyOf(interrupted, lost));
+        if (lost.isDone()) return reportLost("");
+        releaseOrWarn();
+        return ExitCode.DONE;
+    }
+
+    /** Holds it while a command runs, and returns the exit code of the command. */
+    int run(List<String> command, Fence fence, Duration grace) {
+        ChildProcess child;
+        try {
+            child = ChildProcess.start(command, fence, streams.inputOfProcesses());
+        } catch (IOException cannotStart) {
+            releaseOrWarn();
+            streams.err().println("kvctl " + verb + ": " + cannotStart.getMessage().strip() + ".");
+            return NOT_STARTED;
+        }
+        Process process = child.command();
+        waitFor(CompletableFuture.anyOf(process.onExit(), interrupted, lost));
+        if (!process.isAlive()) return ended(child, process.exitValue(), grace);
+        if (lost.isDone()) {
+            int code = reportLost(" kvctl ends the command.");
+            child.terminate(grace);
+            child.awaitGone();
+            return code;
+        }
+        child.terminate(INTERRUPTED_GRACE);
+        releaseOrWarn();
+        waitFor(process.onExit());
+        return process.exitValue();
+    }
+
+    /**
+     * The command has ended. If this process was paused, the lock may have been lost before that.
+     */
+    private int ended(ChildProcess child, int code, Duration grace) {
+        if (!isHeld.getAsBoolean()) {
+            int lostCode = reportLost(" The command had ended with exit code " + code + ".");
+            child.terminate(grace);
+            child.awaitGone();
+            return lostCode;
+        }
+        releaseOrWarn();
+        return code;
+    }
+
+    private int reportLost(String more) {
+        String why = lost.isDone() ? lost.join().facts() : "its lease could not be renewed in time";
+        streams.err().println("kvctl " + verb + ": " + held + " was lost: " + why + "." + more);
+        streams.err().flush();
+        return ExitCode.LOST;
+    }
+
+    /** Releases it. If that fails, it ends with its lease. */
+    private void releaseOrWarn() {
+        try {
+            release.get().get();
+        } catch (ExecutionException failed) {
+            streams.err()
+                    .println(
+                            "kvctl "
+                                    + verb
+                                    + ": "
+                                    + held
+                                    + " could not be released, and ends with its lease: "
+                                    + failed.getCause().getMessage());
+        } catch (InterruptedException again) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void waitFor(CompletableFuture<?> future) {
+        try {
+            future.get();
+        } catch (InterruptedException again) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorate.cli.maintenance;
+
+import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.status.MemberStatuses;
+import io.quorate.client.CompactResult;
+import io.quorate.client.Groups;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+@Command(
+        name = "compact",
+        description = "Deletes the history before a revision, and so frees disk space.",
+        footer = {
+            "",
+            "REVISION is then the oldest revision that can be read, and the first at which a watch",
+            "can begin. The current keys and values stay. The members delete the old versions in",
+            "the background. In 'kvctl status -o json', a member is done when its removed_revision",
+            "has reached compacted_revision.",
+            "",
+            "This compacts all keyspaces in the group of --keyspace, and no other group.",
+            "",
+            "Examples:",
+            "  kvctl compact 1000000",
+            "  kvctl compact --physical --timeout 5m 1000000"
+        })
+public final class CompactCommand extends KeyspaceScopedCommand {
+
+    /** How often to check whether the members have deleted the old versions. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    @Parameters(index = "0", paramLabel = "REVISION", description = "The first revision to keep.")
+    private long revision;
+
+    @Option(
+            names = "--physical",
+            description =
+                    "Wait until all members that are up have deleted the old versions. If"
+                            + " --timeout ends before that, the exit code is 3.")
+    private boolean waits;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (revision < 1) throw usageError("REVISION must be 1 or more, not " + revision);
+        long deadline = System.nanoTime() + globals().timeout().toNanos();
+        KvClient there = namesKeyspace() ? inGroup(client) : inFirstGroup(client);
+        CompactResult done = there.history().compact(revision);
+        long compacted = done.compactedRevision();
+
+        boolean isRemoved = waits && waitUntilRemoved(there, compacted, deadline);
+        if (wantsJson()) {
+            var json = new Json().object().field("compacted_revision", compacted);
+            if (waits) json.field("removed", isRemoved);
+            streams.line(json.header(done.header()).end().toString());
+        } else {
+            int group = done.header().group();
+            String where = group == Groups.FIRST ? "" : " in group " + group;
+            String removed = isRemoved ? ", and removed" : "";
+            streams.line(
+                    "the past before revision " + compacted + " is given up" + where + removed);
+        }
+        if (!waits || isRemoved) return ExitCode.DONE;
+        streams.err()
+                .println(
+                        "kvctl compact: the members have not deleted all old versions yet. They go"
+                                + " on by themselves.");
+        return ExitCode.UNREACHABLE;
+    }
+
+    /** A compaction cannot be undone, so a default keyspace does not choose another group. */
+    private KvClient inFirstGroup(KvClient client) {
+        String keyspace = globals().keyspace();
+        try {
+            if (client.groups().of(keyspace) != Groups.FIRST) {
+                throw usageError(
+                        "say which group is meant: --keyspace "
+                                + keyspace
+                                + ", or --keyspace default");
+            }
+        } catch (KvException why) {
+            if (why.reason().mayPass()) throw why;
+        }
+        return client.inGroup(Groups.FIRST);
+    }
+
+    private boolean waitUntilRemoved(KvClient client, long compacted, long deadline) {
+        while (!wasInterrupted()) {
+            if (isRemoved(client, compacted)) return true;
+            if (System.nanoTime() + POLL_NANOS - deadline > 0) return false;
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
+    }
+
+    /** Members that are down do not count. */
+    private boolean isRemoved(KvClient client, long compacted) {
+        MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
+        return cluster.anyResponded()
+                && cluster.statuses().stream()
+                        .filter(status -> status.role() != MemberStatus.Role.OUTSIDER)
+                        .allMatch(status -> status.removedRevision() >= compacted);
+    }
+}

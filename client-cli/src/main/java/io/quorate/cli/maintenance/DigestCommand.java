@@ -1,0 +1,161 @@
+package io.quorate.cli.maintenance;
+
+import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.client.DigestComparison;
+import io.quorate.client.DigestComparison.MemberDigest;
+import io.quorate.client.DigestComparison.State;
+import io.quorate.client.DigestComparison.Verdict;
+import io.quorate.client.Groups;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+@Command(
+        name = "digest",
+        description = "Checks that all members hold the same data.",
+        footer = {
+            "",
+            "The members compare their states every two seconds. kvctl waits for the next",
+            "comparison and prints a DIGEST, a hash of the whole state, for each member. Equal",
+            "digests mean equal states.",
+            "",
+            "The cluster replaces the state of a member that differs from the majority. If no",
+            "majority agrees, its group refuses writes until you choose a state, with 'kvctl",
+            "transfer-leader' and 'kvctl member'. The exit code is 1 if a member differs or has",
+            "found damaged data.",
+            "",
+            "kvctl checks all groups. With --keyspace, it checks only the group of that keyspace.",
+            "",
+            "Examples:",
+            "  kvctl digest",
+            "  kvctl digest -o json"
+        })
+public final class DigestCommand extends KeyspaceScopedCommand {
+
+    private static final List<Verdict> WORST_FIRST =
+            List.of(Verdict.DIVIDED, Verdict.UNSOUND, Verdict.OTHER, Verdict.ALIKE);
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        var asked = groups(client).stream().map(each -> each.digests().compareAsync()).toList();
+        List<DigestComparison> groups =
+                asked.stream()
+                        .flatMap(
+                                each ->
+                                        each.handle((reported, _) -> Stream.ofNullable(reported))
+                                                .join())
+                        .sorted(
+                                Comparator.comparingInt(
+                                        each -> WORST_FIRST.indexOf(each.verdict())))
+                        .toList();
+        boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
+        // A group that did not answer fails the command, but hides no difference in another one.
+        if (allMatch) asked.forEach(Futures::await);
+        if (wantsJson()) streams.line(json(groups));
+        else print(groups, streams);
+        return allMatch ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    /** A client for each group to check. */
+    private List<KvClient> groups(KvClient client) {
+        if (namesKeyspace()) return List.of(inGroup(client));
+        try {
+            return client.groups().list().groups().stream()
+                    .map(group -> client.inGroup(group.number()))
+                    .toList();
+        } catch (KvException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            return List.of(client); // a release without groups
+        }
+    }
+
+    private static void print(List<DigestComparison> groups, Streams streams) throws IOException {
+        for (int i = 0; i < groups.size(); i++) {
+            DigestComparison each = groups.get(i);
+            int group = each.header().group();
+            if (i > 0) streams.line("");
+            if (group != Groups.FIRST || i > 0) streams.line("group " + group);
+            table(each).print(streams);
+            streams.line(sentence(each));
+        }
+    }
+
+    private static Table table(DigestComparison all) {
+        var table = new Table("ID", "COUNTS", "REVISION", "DIGEST");
+        for (MemberDigest member : all.members()) {
+            boolean reported = member.state() == State.TOLD;
+            table.row(
+                    member.state() == State.DAMAGED ? Table.Tone.BAD : Table.Tone.PLAIN,
+                    member.node(),
+                    member.voter() ? "voter" : "learner",
+                    reported ? Long.toString(member.revision()) : "",
+                    reported ? digest(member) : word(member.state()));
+        }
+        return table;
+    }
+
+    private static String digest(MemberDigest member) {
+        return HexFormat.of().formatHex(member.digest().toArray());
+    }
+
+    private static String word(State state) {
+        return switch (state) {
+            case TOLD -> "told";
+            case DAMAGED -> "damaged";
+            case SILENT -> "silent";
+            case OTHER -> "?";
+        };
+    }
+
+    private static String sentence(DigestComparison all) {
+        String at = "At entry " + all.index() + " ";
+        return switch (all.verdict()) {
+            case ALIKE -> all.index() == 0 ? "Nothing was compared yet." : at + "nobody differs.";
+            case UNSOUND -> at + "not all are alike: who differs from the majority is replaced.";
+            case DIVIDED -> at + "states differ and no majority is alike: nothing is written.";
+            case OTHER -> at + "something is wrong that this kvctl does not know.";
+        };
+    }
+
+    private static String json(List<DigestComparison> groups) {
+        Json json = fields(new Json().object(), groups.getFirst());
+        if (groups.size() > 1) {
+            json.list("other_groups");
+            groups.stream().skip(1).forEach(each -> fields(json.object(), each).end());
+            json.endList();
+        }
+        return json.end().toString();
+    }
+
+    private static Json fields(Json json, DigestComparison all) {
+        json.field("index", all.index())
+                .field("verdict", all.verdict().name().toLowerCase(Locale.ROOT))
+                .field("sound", all.isSound())
+                .list("members");
+        for (MemberDigest member : all.members()) {
+            json.object()
+                    .field("id", member.node())
+                    .field("voter", member.voter())
+                    .field("state", word(member.state()));
+            if (member.state() == State.TOLD) {
+                json.field("revision", member.revision()).field("digest", digest(member));
+            }
+            json.end();
+        }
+        return json.endList().header(all.header());
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.cli.member;
+
+import io.quorate.cli.base.Futures;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.ChangeResult;
+import io.quorate.client.CheckResult;
+import io.quorate.client.ClusterChanges;
+import io.quorate.client.ClusterChecks;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** A change of who is a member or a voter, which the leader judges against every keyspace. */
+abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Only show what the change would do to each keyspace. The exit code is 1 if it"
+                            + " would stop one.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--force",
+            description = "Make the change even if it stops a keyspace outside group 1.")
+    private boolean forces;
+
+    abstract CompletableFuture<ChangeResult> change(ClusterChanges changes);
+
+    abstract CompletableFuture<CheckResult> check(ClusterChecks checks);
+
+    @Override
+    final CompletableFuture<ChangeResult> request(KvClient client) {
+        return change(forces ? client.cluster().forced() : client.cluster());
+    }
+
+    @Override
+    protected final int run(KvClient client, Streams streams) throws IOException {
+        if (!isDryRun) return super.run(client, streams);
+        rejectOptions("in a dry run", "--wait", "--force");
+        CheckResult result = Futures.await(check(client.cluster().checks()));
+        if (wantsJson()) {
+            streams.line(CheckReport.json(result, result.safe()));
+        } else {
+            CheckReport.print(result, streams);
+            streams.line(
+                    (result.safe() ? "The change is safe." : "The leader would refuse the change.")
+                            + " Nothing was changed.");
+        }
+        return result.safe() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorate.cli.member;
+
+import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.status.ClusterView;
+import io.quorate.client.ChangeResult;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Peer;
+import io.quorate.wire.Address;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** What the commands that change the members have in common. */
+abstract class MemberChangeCommand extends Subcommand {
+
+    /** How often to check whether the change is complete. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait until the change is complete. If --timeout ends before that, the exit"
+                            + " code is 3.")
+    private boolean waits;
+
+    /** Asks for the change. */
+    abstract CompletableFuture<ChangeResult> request(KvClient client);
+
+    /** What the command did, as a sentence without a full stop. */
+    abstract String summary();
+
+    /** What the operator has to do next; empty if nothing. */
+    String nextStep(KvClient client) {
+        return "";
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        long deadline = System.nanoTime() + globals().timeout().toNanos();
+        ChangeResult result = Futures.await(request(client));
+        boolean isComplete = waits && awaitCompletion(client, deadline);
+        if (wantsJson()) {
+            streams.line(
+                    new Json()
+                            .object()
+                            .field("accepted", true)
+                            .field("over", isComplete)
+                            .header(result.header())
+                            .end()
+                            .toString());
+        } else {
+            streams.line(
+                    summary()
+                            + (isComplete
+                                    ? "; done"
+                                    : "; accepted, 'kvctl member list' shows how far it is"));
+            String nextStep = isComplete ? "" : nextStep(client);
+            if (!nextStep.isEmpty()) streams.line(nextStep);
+        }
+        if (!waits || isComplete) return ExitCode.DONE;
+        if (!wantsJson()) {
+            streams.err()
+                    .println(
+                            "kvctl member: the cluster has accepted the change and is still working"
+                                    + " on it. See 'kvctl member list'.");
+        }
+        return ExitCode.UNREACHABLE;
+    }
+
+    private boolean awaitCompletion(KvClient client, long deadline) {
+        while (!wasInterrupted()) {
+            if (isComplete(client)) return true;
+            if (System.nanoTime() + POLL_NANOS - deadline > 0) return false;
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
+    }
+
+    /** False too while no member answers or leads: that passes. */
+    private boolean isComplete(KvClient client) {
+        try {
+            return ClusterView.fetch(client, globals().endpoints()).isSettled();
+        } catch (KvException nobodyResponses) {
+            return false;
+        }
+    }
+
+    /** Reads {@code NAME=HOST:PORT}, each name once. */
+    final Map<String, String> addresses(List<String> arguments) {
+        Map<String, String> addresses = new LinkedHashMap<>();
+        for (String argument : arguments) {
+            int equals = argument.indexOf('=');
+            if (equals <= 0 || argument.lastIndexOf(':') < equals) {
+                throw usageError(
+                        "'" + argument + "' is not NAME=HOST:PORT, as in n4=10.0.0.4:7201");
+            }
+            String name = argument.substring(0, equals);
+            checkAddress(argument.substring(equals + 1));
+            if (addresses.put(name, argument.substring(equals + 1)) != null) {
+                throw usageError(name + " is named twice");
+            }
+        }
+        return addresses;
+    }
+
+    private void checkAddress(String text) {
+        try {
+            var _ = Address.parse(text);
+        } catch (IllegalArgumentException unfit) {
+            throw usageError(unfit.getMessage());
+        }
+    }
+
+    /**
+     * The commands that start the new nodes, one a line. Empty if no member answers, as after
+     * Ctrl-C: the cluster has accepted the change all the same.
+     */
+    final String joinCommands(KvClient client, Map<String, String> addresses) {
+        MemberStatus cluster;
+        try {
+            cluster = ClusterView.fetch(client, globals().endpoints()).best();
+        } catch (KvException nobodyResponses) {
+            return "";
+        }
+        List<Peer> members = cluster.members();
+        String engine = cluster.engine().equals("raft") ? "" : " --engine " + cluster.engine();
+        var text = new StringBuilder("If it does not run yet, start it on its machine:");
+        addresses.forEach(
+                (name, address) ->
+                        text.append("\n  ")
+                                .append(
+                                        JoinCommandLine.command(
+                                                name, Address.parse(address), members))
+                                .append(engine));
+        return text.toString();
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+
+@Command(
+        name = "export",
+        description = "Writes the keys of a keyspace, at one revision, as JSON lines.",
+        footer = {
+            "",
+            "Each key has a line with its value and its time to live. Bytes that are not UTF-8 are",
+            "in base64. The first and the last line let 'kvctl import' check that no key is lost.",
+            "Writes go on meanwhile. --timeout limits each request, not the whole command.",
+            "",
+            "Examples:",
+            "  kvctl export all.jsonl",
+            "  kvctl export --keyspace orders | gzip > orders.jsonl.gz",
+            "  kvctl export --prefix user/ | jq -r '.key // empty'"
+        })
+public final class ExportCommand extends MoveCommand {
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            defaultValue = "-",
+            description =
+                    "A new file that only you can read. Its name is FILE.part until it is whole."
+                            + " Default: standard output")
+    private Path file;
+
+    @Option(
+            names = "--resume",
+            description = "If FILE.part exists, continue it at the revision that it holds.")
+    private boolean resumes;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE, SharedOption.REVISION);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (file.equals(STANDARD_STREAM)) rejectOptions("without a FILE", "--resume");
+        var export = new Export(client, keyspace(), prefix());
+        try {
+            if (file.equals(STANDARD_STREAM)) print(export, streams);
+            else save(export, streams);
+            return ExitCode.DONE;
+        } catch (Streams.BrokenStream broken) {
+            throw broken;
+        } catch (KvException | MoveException | IOException failure) {
+            return failed(streams, failure, Outcome.NOT_DONE, state(failure));
+        }
+    }
+
+    private void print(Export export, Streams streams) throws Streams.BrokenStream {
+        try {
+            if (streams.outIsTerminal()) {
+                export.write(streams.out());
+            } else {
+                try (var _ = ProgressLine.show(streams, "export", export::progress)) {
+                    export.write(streams.out());
+                }
+            }
+        } catch (IOException broken) {
+            throw new Streams.BrokenStream(broken);
+        }
+        printToStderr(streams, summary(export));
+    }
+
+    private void save(Export export, Streams streams) throws IOException {
+        try (var saved = new ExportFile(file);
+                var _ = ProgressLine.show(streams, "export", export::progress)) {
+            if (resumes) saved.resume(export);
+            else saved.write(export);
+        }
+        streams.line(summary(export));
+    }
+
+    private String summary(Export export) {
+        if (wantsJson()) {
+            var json =
+                    new Json()
+                            .object()
+                            .field("keys", export.keys())
+                            .field("revision", export.revision());
+            return rate(json, export.progress()).end().toString();
+        }
+        return "exported %s of revision %s %s"
+                .formatted(keys(export.keys()), export.revision(), rate(export.progress()));
+    }
+
+    private String state(Exception failure) {
+        if (file.equals(STANDARD_STREAM)) return "the export is not complete";
+        Path part = ExportFile.partOf(file);
+        if (failure instanceof MoveException || !Files.exists(part))
+            return "the export was not saved";
+        boolean isGone = failure instanceof KvException why && why.reason() == Reason.COMPACTED;
+        return part
+                + " is not complete. "
+                + (isGone ? "Delete it, and begin again" : "Continue it with --resume");
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.move.source.Entry;
+import io.quorate.client.Bytes;
+import io.quorate.client.DoneException;
+import io.quorate.client.KvClient;
+import io.quorate.client.Limits;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.Txn;
+import io.quorate.client.core.Reason;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Stores entries in transactions, one after the other. So the last value of a key wins, and what is
+ * stored is always a beginning of the source.
+ */
+final class ImportBatcher {
+
+    /** Half of what a transaction may hold. A larger entry goes alone. */
+    private static final int BYTES_MAX = Limits.VALUE_BYTES_MAX / 2;
+
+    private final KvClient client;
+    private final ImportPolicy policy;
+    private final BiConsumer<Entry, KeyOutcome> settled;
+    private final SharedLeases leases;
+    private final Map<Bytes, Entry> waiting = new LinkedHashMap<>();
+    private long waitingBytes;
+
+    /**
+     * Registers the client, so that it can repeat a transaction whose response is lost.
+     *
+     * @param settled receives the outcome of each entry, in order, once that is certain
+     */
+    ImportBatcher(KvClient client, ImportPolicy policy, BiConsumer<Entry, KeyOutcome> settled) {
+        this.client = client.exactlyOnce();
+        this.policy = policy;
+        this.settled = settled;
+        this.leases = new SharedLeases(client.leases());
+    }
+
+    void add(Entry entry) {
+        boolean isFull =
+                waiting.size() == Limits.TXN_LIST_MAX || waitingBytes + entry.bytes() > BYTES_MAX;
+        // A transaction puts no key twice.
+        if (isFull || waiting.containsKey(entry.key())) flush();
+        waiting.put(entry.key(), entry);
+        waitingBytes += entry.bytes();
+    }
+
+    void flush() {
+        store(List.copyOf(waiting.values()));
+        waiting.clear();
+        waitingBytes = 0;
+    }
+
+    /** Halves a batch that replaces too many bytes, or in which some lease has ended. */
+    private void store(List<Entry> batch) {
+        try {
+            put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());
+        } catch (NotDoneException why) {
+            boolean hasLeaseEnded = why.reason() == Reason.LEASE_NOT_FOUND;
+            if (batch.size() > 1 && (hasLeaseEnded || why.reason() == Reason.TOO_LARGE)) {
+                store(batch.subList(0, batch.size() / 2));
+                store(batch.subList(batch.size() / 2, batch.size()));
+                return;
+            }
+            String lease = batch.getFirst().ttl().lease();
+            if (!hasLeaseEnded || lease.isEmpty()) throw why;
+            leases.ended(lease);
+        }
+        batch.forEach(entry -> settled.accept(entry, outcome(entry)));
+    }
+
+    private KeyOutcome outcome(Entry entry) {
+        return leases.hasEnded(entry.ttl().lease()) ? KeyOutcome.EXPIRED : policy.of(entry);
+    }
+
+    private void put(List<Entry> entries) {
+        if (entries.isEmpty()) return;
+        Map<String, Duration> shared = new HashMap<>();
+        for (Entry entry : entries) {
+            if (!entry.ttl().lease().isEmpty()) shared.putIfAbsent(entry.ttl().lease(), ttl(entry));
+        }
+        leases.grant(shared);
+        try {
+            client.txn(
+                    new Txn(List.of(), entries.stream().map(this::operation).toList(), List.of()));
+        } catch (DoneException onlyTheResponseIsLost) {
+            return;
+        }
+    }
+
+    private Txn.Operation operation(Entry entry) {
+        String lease = entry.ttl().lease();
+        Bytes value = entry.value().orElseThrow();
+        return lease.isEmpty()
+                ? Txn.put(entry.key(), value, ttl(entry))
+                : Txn.put(entry.key(), value, leases.id(lease));
+    }
+
+    private Duration ttl(Entry entry) {
+        return policy.ttl(entry.ttl()).orElseThrow();
+    }
+}

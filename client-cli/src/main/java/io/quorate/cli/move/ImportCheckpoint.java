@@ -1,0 +1,74 @@
+package io.quorate.cli.move;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+
+import io.quorate.cli.move.source.JsonFields;
+import io.quorate.cli.move.source.JsonInput;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.client.Bytes;
+import io.quorate.client.Kv;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
+
+/**
+ * The file that says how far an import has come. It may lag behind the cluster, but is never ahead.
+ *
+ * @param task names the source, the target and the options; another task cannot use the file
+ */
+record ImportCheckpoint(Path file, String task) {
+
+    /** Restores a tally, and returns the source's revision. Absent if the import is new. */
+    OptionalLong restore(ImportStats stats, Kv target) throws IOException {
+        if (Files.notExists(file)) return OptionalLong.empty();
+        if (!Files.isRegularFile(file)) throw unfit("is not a regular file");
+        try (JsonParser json = JsonInput.of(Files.newBufferedReader(file))) {
+            if (json.nextToken() == null) return OptionalLong.empty();
+            JsonFields saved = JsonFields.read(json);
+            if (!saved.text("import").equals(task)) {
+                throw unfit(
+                        "is the checkpoint of an import with another source, target or options");
+            }
+            // A cluster that was emptied, or wiped and started anew, has the same id as before.
+            Bytes witness = saved.base64(ImportStats.WITNESS);
+            if (!witness.isEmpty() && target.get(witness).kv().isEmpty()) {
+                throw unfit("counts keys that the cluster no longer has: delete it to begin again");
+            }
+            stats.restore(saved);
+            return OptionalLong.of(saved.count("revision"));
+        } catch (JsonProcessingException | CharacterCodingException other) {
+            throw unfit("is not a checkpoint");
+        }
+    }
+
+    void save(long revision, ImportStats stats) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        Path draft = Files.createTempFile(directory, file.getFileName() + ".", ".part");
+        try {
+            try (OutputStream out = Files.newOutputStream(draft, StandardOpenOption.DSYNC);
+                    JsonGenerator json = new JsonFactory().createGenerator(out)) {
+                json.writeStartObject();
+                json.writeStringField("import", task);
+                json.writeNumberField("revision", revision);
+                stats.write(json);
+                json.writeEndObject();
+            }
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    private MoveException unfit(String problem) {
+        return new MoveException(MoveException.Why.CANNOT_RESUME, file + " " + problem);
+    }
+}

@@ -1,0 +1,172 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.base.DurationConverter;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.move.source.Source;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.core.Outcome;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+@Command(
+        name = "import",
+        description = "Stores the keys of an export, of etcd, Consul or Redis, or of a table.",
+        footer = {
+            "",
+            "kvctl checks a whole dump before it stores the first key. It replaces keys that exist",
+            "and deletes none. --timeout limits each request, not the whole command.",
+            "",
+            "kvctl names each key that it must refuse, stores the others, and ends with exit code",
+            "1. It ends with 4 if it stopped after a part of the keys.",
+            "",
+            "Examples:",
+            "  kvctl import --dry-run all.jsonl",
+            "  kvctl import --keyspace orders --checkpoint orders.state orders.jsonl.gz",
+            "  kvctl import settings.csv",
+            "  kvctl import --from-etcd 10.0.0.9:2379",
+            "  etcdctl get --prefix '' -w json | kvctl import",
+            "  consul kv export | kvctl import",
+            "  redis-cli --json hgetall settings | kvctl import --format redis"
+        })
+public final class ImportCommand extends MoveCommand {
+
+    /** A refused key may have megabytes. */
+    private static final int KEY_BYTES_SHOWN = 256;
+
+    @Mixin private ImportOptions from;
+
+    @Option(names = "--dry-run", description = "Read and judge all keys, but store none.")
+    private boolean isDry;
+
+    @Option(
+            names = "--checkpoint",
+            paramLabel = "FILE",
+            description =
+                    "Note in FILE how far the import is, so that the same command resumes it."
+                            + " kvctl deletes FILE at the end.")
+    private Optional<Path> checkpoint;
+
+    @Option(
+            names = "--fallback-ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "The time to live of keys whose own is unknown or more than 30 days: 1s to"
+                            + " 720h. Default: refuse such keys")
+    private Optional<Duration> fallbackTtl;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        from.check(this, streams);
+        if (isDry) rejectOptions("with --dry-run", "--checkpoint");
+        Duration ttl = fallbackTtl.orElse(ImportPolicy.TTL_MIN);
+        if (ttl.compareTo(ImportPolicy.TTL_MIN) < 0 || ttl.compareTo(ImportPolicy.TTL_MAX) > 0) {
+            throw usageError("--fallback-ttl is from 1s to 720h");
+        }
+        KeyspaceResult target = client.keyspaces().describe(keyspace());
+        var run =
+                new Import(
+                        new ImportPolicy(target.keyspace(), fallbackTtl),
+                        prefix(),
+                        (key, why) -> printToStderr(streams, refusal(key, why)),
+                        this::wasInterrupted);
+        List<String> warnings;
+        try (Source source = from.open(streams, globals().timeout());
+                var _ = ProgressLine.show(streams, "import", run::progress)) {
+            long cluster = target.header().clusterId();
+            warnings =
+                    isDry
+                            ? run.dryRun(source, client)
+                            : run.run(source, client, cluster, checkpoint);
+        } catch (KvException | MoveException | IOException failure) {
+            return stopped(streams, failure, isDry ? 0 : run.stats().count(KeyOutcome.STORED));
+        }
+        if (wantsJson()) streams.line(json(run, warnings));
+        else report(streams, run, warnings);
+        return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    private int stopped(Streams streams, Exception failure, long stored) {
+        boolean isUnknown = failure instanceof OutcomeUnknownException;
+        if (stored == 0 && !isUnknown)
+            return failed(streams, failure, Outcome.NOT_DONE, "nothing was changed");
+        String state = "kvctl has stored " + (isUnknown ? "at least " : "") + keys(stored);
+        boolean isFinal =
+                failure instanceof MoveException why
+                        && why.why() != MoveException.Why.CANCELLED
+                        && why.why() != MoveException.Why.ETCD_UNREACHABLE;
+        String next =
+                checkpoint.isPresent()
+                        ? ". Run the command again for the rest"
+                        : ". Without --checkpoint, the next run begins with the first key";
+        return failed(streams, failure, Outcome.UNKNOWN, isFinal ? state : state + next);
+    }
+
+    private String refusal(Bytes key, KeyOutcome why) {
+        if (wantsJson()) {
+            return new Json()
+                    .object()
+                    .field("refused", why.name())
+                    .field("key", key)
+                    .end()
+                    .toString();
+        }
+        String shown =
+                key.size() <= KEY_BYTES_SHOWN
+                        ? Text.escaped(key)
+                        : Text.escaped(Bytes.wrap(Arrays.copyOf(key.toArray(), KEY_BYTES_SHOWN)))
+                                + "...";
+        return "kvctl import: refused '" + shown + "': " + why.description() + ".";
+    }
+
+    private void report(Streams streams, Import run, List<String> warnings) throws IOException {
+        ImportStats stats = run.stats();
+        warnings.forEach(warning -> printToStderr(streams, "kvctl import: " + warning + "."));
+        String amount = keys(stats.count(KeyOutcome.STORED)) + " of " + stats.bytes() + " bytes";
+        streams.line(
+                isDry
+                        ? "would import " + amount
+                        : "imported " + amount + " " + rate(run.progress()));
+        for (KeyOutcome outcome : KeyOutcome.values()) {
+            if (outcome == KeyOutcome.STORED || stats.count(outcome) == 0) continue;
+            String verb = outcome.isRefusal() ? "refused " : "left out ";
+            streams.line(verb + keys(stats.count(outcome)) + ": " + outcome.description());
+        }
+    }
+
+    private String json(Import run, List<String> warnings) {
+        ImportStats stats = run.stats();
+        var json = new Json().object().field("dry_run", isDry);
+        json.field("keys", stats.count(KeyOutcome.STORED)).field("bytes", stats.bytes());
+        json.field("expired", stats.count(KeyOutcome.EXPIRED)).object("refused");
+        stats.refusals().forEach(outcome -> json.field(outcome.name(), stats.count(outcome)));
+        json.end().list("warnings");
+        warnings.forEach(json::value);
+        return rate(json.endList(), run.progress()).end().toString();
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.move.source.Entry;
+import io.quorate.cli.move.source.KeyTtl;
+import io.quorate.client.Keyspace;
+import io.quorate.client.Limits;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides which keys a keyspace can take, and for how long.
+ *
+ * @param fallbackTtl for keys whose own time to live is unknown or too long
+ */
+public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
+
+    /** The shortest time to live that a cluster takes. */
+    public static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+    /** The longest time to live that a cluster takes. */
+    public static final Duration TTL_MAX = Duration.ofDays(30);
+
+    KeyOutcome of(Entry entry) {
+        if (entry.ttl() instanceof KeyTtl.Left left && left.millis() == 0)
+            return KeyOutcome.EXPIRED;
+        if (entry.key().isEmpty() || entry.key().size() > Limits.KEY_BYTES_MAX)
+            return KeyOutcome.KEY_SIZE;
+        if (entry.value().isEmpty()) return KeyOutcome.NOT_A_STRING;
+        if (entry.value().get().size() > valueBytesMax()) return KeyOutcome.VALUE_SIZE;
+        if (ttl(entry.ttl()).isPresent()) return KeyOutcome.STORED;
+        return entry.ttl() instanceof KeyTtl.Unknown
+                ? KeyOutcome.TTL_UNKNOWN
+                : KeyOutcome.TTL_TOO_LONG;
+    }
+
+    /** The time to live in the cluster: zero for none, and absent if the key must be refused. */
+    Optional<Duration> ttl(KeyTtl keyTtl) {
+        return switch (keyTtl) {
+            case KeyTtl.Endless _ -> Optional.of(Duration.ZERO);
+            case KeyTtl.Unknown _ -> fallbackTtl;
+            case KeyTtl.Left left when left.millis() > TTL_MAX.toMillis() -> fallbackTtl;
+            case KeyTtl.Left left ->
+                    Optional.of(Duration.ofMillis(Math.max(left.millis(), TTL_MIN.toMillis())));
+        };
+    }
+
+    private long valueBytesMax() {
+        long own = keyspace.valueBytesMax();
+        return own == 0 ? Limits.VALUE_BYTES_MAX : Math.min(own, Limits.VALUE_BYTES_MAX);
+    }
+}

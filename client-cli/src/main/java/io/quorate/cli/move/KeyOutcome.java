@@ -1,0 +1,28 @@
+package io.quorate.cli.move;
+
+import io.quorate.client.Limits;
+
+/** What an import does with a key. */
+public enum KeyOutcome {
+    STORED("stored"),
+    EXPIRED("the time to live is over"),
+    KEY_SIZE("the key is empty or longer than " + Limits.KEY_BYTES_MAX + " bytes"),
+    VALUE_SIZE("the value is larger than the keyspace allows"),
+    NOT_A_STRING("the value is not a string"),
+    TTL_UNKNOWN("the time to live of the lease is unknown; see --fallback-ttl"),
+    TTL_TOO_LONG("the time to live is more than 30 days; see --fallback-ttl");
+
+    private final String description;
+
+    KeyOutcome(String description) {
+        this.description = description;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public boolean isRefusal() {
+        return this != STORED && this != EXPIRED;
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.move.source.MoveException;
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvException;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/** What export and import share: which keys they move, and how they report. */
+abstract class MoveCommand extends Subcommand {
+
+    /** As a file's name: standard input or output. */
+    static final Path STANDARD_STREAM = Path.of("-");
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            defaultValue = "",
+            description = "Only the keys that begin with PREFIX. Default: all keys")
+    private String prefix;
+
+    private final long startNanos = System.nanoTime();
+
+    final Bytes prefix() {
+        return bytes(prefix);
+    }
+
+    final String keyspace() {
+        String name = globals().environment().get("KVCTL_KEYSPACE");
+        return name.isEmpty() ? "default" : name;
+    }
+
+    /** Writes a line to standard error. On a terminal it replaces the line of the progress. */
+    static void printToStderr(Streams streams, String line) {
+        streams.err().println((streams.errIsTerminal() ? "\r\u001b[K" : "") + line);
+    }
+
+    static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+
+    /** How long this run took to move so many keys, and its rate. */
+    final String rate(long keys) {
+        double seconds = seconds();
+        return String.format(Locale.ROOT, "in %.1f s (%.0f/s)", seconds, keys / seconds);
+    }
+
+    final Json rate(Json json, long keys) {
+        double seconds = seconds();
+        return json.field("seconds", seconds, 3).field("per_second", keys / seconds, 1);
+    }
+
+    private double seconds() {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /**
+     * Reports a failure, and returns the exit code.
+     *
+     * @param outcome unknown if the cluster has, or may have, a part of the keys
+     * @param state how far the command came, and what to do now
+     */
+    final int failed(Streams streams, Exception failure, Outcome outcome, String state) {
+        Cause cause = Cause.of(failure);
+        String verb = spec().name();
+        String facts = cause.words() + "; " + state;
+        printToStderr(
+                streams,
+                wantsJson()
+                        ? ErrorMessages.json(verb, cause.reason(), outcome, facts, LeaderHint.NONE)
+                        : "kvctl " + verb + ": " + facts + ".");
+        if (outcome == Outcome.UNKNOWN) return ExitCode.OUTCOME_UNKNOWN;
+        return wasInterrupted() ? Interruption.EXIT_CODE : cause.exitCode();
+    }
+
+    /** A failure, with its exit code for a command that has changed nothing. */
+    private record Cause(String reason, String words, int exitCode) {
+
+        static Cause of(Exception failure) {
+            return switch (failure) {
+                case KvException why ->
+                        new Cause(
+                                ErrorMessages.reasonName(why.reason()),
+                                ErrorMessages.cause(why),
+                                exitCode(why));
+                case MoveException why ->
+                        new Cause(why.why().name(), why.getMessage(), exitCode(why));
+                case IOException why ->
+                        new Cause("FILE", FileErrors.message(why), ExitCode.BROKEN_STREAM);
+                default -> throw new IllegalArgumentException(failure);
+            };
+        }
+
+        /**
+         * The request for a lease's time to live goes through the log, so its outcome may be
+         * unknown.
+         */
+        private static int exitCode(KvException why) {
+            return why.outcome() == Outcome.NOT_DONE
+                    ? ErrorMessages.exitCode(why)
+                    : ExitCode.UNREACHABLE;
+        }
+
+        private static int exitCode(MoveException why) {
+            return why.why() == MoveException.Why.ETCD_UNREACHABLE
+                    ? ExitCode.UNREACHABLE
+                    : ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorate.cli.move;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+
+import io.quorate.cli.move.source.JsonFields;
+import io.quorate.cli.move.source.JsonInput;
+import io.quorate.client.Bytes;
+import io.quorate.client.Limits;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Optional;
+
+/**
+ * The valid beginning of an export that was interrupted. A kill leaves half a line after it, and a
+ * power cut may leave zeros.
+ *
+ * @param bytes the length of the first line and the lines of the keys
+ */
+record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
+
+    /** The longest key and value, if each byte is an escape of six characters. */
+    private static final int LINE_BYTES_MAX = 7 * Limits.VALUE_BYTES_MAX;
+
+    /** Absent if the stream does not begin as an export does. */
+    static Optional<PartialExport> read(InputStream in) throws IOException {
+        Optional<PartialExport> part = Optional.empty();
+        var line = ByteBuffer.allocate(LINE_BYTES_MAX);
+        try {
+            while (true) {
+                byte[] chunk = in.readNBytes(1 << 16);
+                if (chunk.length == 0) return part;
+                for (byte each : chunk) {
+                    if (!line.put(each).hasRemaining()) return part;
+                    if (each != '\n') continue;
+                    part = Optional.of(extended(part, line.flip()));
+                    line.clear();
+                }
+            }
+        } catch (JsonProcessingException | CharacterCodingException noLineOfAKey) {
+            return part;
+        }
+    }
+
+    private static PartialExport extended(Optional<PartialExport> before, ByteBuffer line)
+            throws IOException {
+        int length = line.remaining();
+        try (JsonParser json = JsonInput.of(UTF_8.newDecoder().decode(line).toString())) {
+            json.nextToken();
+            JsonFields fields = JsonFields.read(json);
+            if (json.nextToken() != null) throw fields.error("the line goes on");
+            if (before.isEmpty())
+                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, length);
+            PartialExport part = before.get();
+            return new PartialExport(
+                    part.head, part.keys + 1, fields.bytes("key"), part.bytes + length);
+        }
+    }
+}

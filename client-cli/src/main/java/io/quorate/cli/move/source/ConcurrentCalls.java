@@ -1,0 +1,26 @@
+package io.quorate.cli.move.source;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/** Makes many blocking calls at once. Each key may have a lease, and each lease costs a call. */
+public final class ConcurrentCalls {
+
+    /** Enough to share fsyncs, and far from overloading a member. */
+    private static final int CALLS_MAX = 64;
+
+    private ConcurrentCalls() {}
+
+    /** Calls once for each distinct argument. The first failure ends all calls and is thrown. */
+    public static <A, R> Map<A, R> call(Collection<A> arguments, Function<A, R> call) {
+        return arguments.stream()
+                .distinct()
+                .gather(
+                        Gatherers.mapConcurrent(
+                                CALLS_MAX, each -> Map.entry(each, call.apply(each))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.cli.move.source;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Where a table has its header, and what separates its cells.
+ *
+ * @param headerLine counted from 1; 0 if the table has no header
+ */
+record CsvLayout(char separator, int headerLine) {
+
+    private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
+
+    /**
+     * Looks for the header. Only a table whose format is named may lack one.
+     *
+     * @param head the beginning of the text
+     */
+    static Optional<CsvLayout> of(String head, DumpFormat format) {
+        List<String> lines = head.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            for (char separator : SEPARATORS) {
+                if (isHeader(lines.get(i), separator)) {
+                    return Optional.of(new CsvLayout(separator, i + 1));
+                }
+            }
+        }
+        if (format == DumpFormat.TSV) return Optional.of(new CsvLayout('\t', 0));
+        return format == DumpFormat.CSV ? Optional.of(new CsvLayout(',', 0)) : Optional.empty();
+    }
+
+    /**
+     * Whether a line above the header has two cells in a format that may lack a header. What looks
+     * like one may then be data.
+     */
+    boolean isBelowAPair(String head, DumpFormat format) {
+        if (format == DumpFormat.AUTO || headerLine == 0) return false;
+        String between = format == DumpFormat.TSV ? "\t" : ",";
+        return head.lines()
+                .limit(headerLine - 1)
+                .map(line -> Arrays.stream(line.split(between)).filter(cell -> !cell.isBlank()))
+                .anyMatch(cells -> cells.count() > 1);
+    }
+
+    /** The name of a column, however its header is typed. */
+    static String columnName(String cell) {
+        return cell.replaceAll("^[\"\\h]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean isHeader(String line, char separator) {
+        List<String> names =
+                Arrays.stream(line.split("[" + separator + "]", -1))
+                        .map(CsvLayout::columnName)
+                        .toList();
+        return (names.contains("key") || names.contains("key_base64"))
+                && (names.contains("value") || names.contains("value_base64"));
+    }
+}

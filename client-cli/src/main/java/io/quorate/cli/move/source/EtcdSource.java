@@ -1,0 +1,123 @@
+package io.quorate.cli.move.source;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.client.Bytes;
+import io.quorate.client.HostPort;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A running etcd, read page by page at one revision. */
+public final class EtcdSource implements Source {
+
+    /** etcd limits a page only by its keys, so the size of each page sets the limit of the next. */
+    private static final long PAGE_BYTES_AIM = 4 << 20;
+
+    private static final int PAGE_KEYS_FIRST = 16;
+
+    /** etcd walks the rest of the range for each page, so small pages would be slow. */
+    private static final int PAGE_KEYS_MAX = 8_192;
+
+    private final HostPort address;
+    private final EtcdClient etcd;
+    private int pageKeys = PAGE_KEYS_FIRST;
+
+    /**
+     * Connects at the first request.
+     *
+     * @param timeout for each request
+     */
+    public EtcdSource(HostPort address, Duration timeout) {
+        this.address = address;
+        this.etcd = new EtcdClient(address, timeout);
+    }
+
+    @Override
+    public Checked check(BooleanSupplier isInterrupted) {
+        try {
+            EtcdClient.Page now = etcd.now();
+            return new Checked("etcd " + Long.toHexString(now.cluster()), now.latestRevision());
+        } catch (StatusRuntimeException failed) {
+            throw stopped(failed.getStatus());
+        }
+    }
+
+    @Override
+    public List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException {
+        try {
+            Bytes start = after.entries() == 0 ? prefix : successor(after.lastKey());
+            while (true) {
+                EtcdClient.Page page = page(start, prefix.prefixEnd(), after.revision());
+                etcd.attach(page.kvs(), sink);
+                if (!page.more()) return warnings(after.revision());
+                start = successor(page.kvs().getLast().key());
+            }
+        } catch (StatusRuntimeException failed) {
+            throw stopped(failed.getStatus());
+        }
+    }
+
+    private EtcdClient.Page page(Bytes start, Bytes end, long revision) {
+        while (true) {
+            try {
+                EtcdClient.Page page = etcd.range(start, end, pageKeys, revision);
+                long bytes =
+                        page.kvs().stream()
+                                .mapToLong(kv -> kv.key().size() + kv.value().size())
+                                .sum();
+                long fitting = pageKeys * PAGE_BYTES_AIM / Math.max(1, bytes);
+                pageKeys = Math.clamp(fitting, 1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
+                return page;
+            } catch (StatusRuntimeException failed) {
+                boolean isTooLarge = failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
+                if (!isTooLarge || pageKeys == 1) throw failed;
+                pageKeys = Math.min(pageKeys / 2, PAGE_KEYS_FIRST);
+            }
+        }
+    }
+
+    private List<String> warnings(long copied) {
+        long latest = etcd.now().latestRevision();
+        if (latest == copied) return List.of();
+        return List.of(
+                "etcd has changed meanwhile: kvctl read revision "
+                        + copied
+                        + ", and etcd is at "
+                        + latest);
+    }
+
+    private static Bytes successor(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
+    }
+
+    private MoveException stopped(Status status) {
+        String facts =
+                status.getCause() == null
+                        ? status.getDescription()
+                        : status.getCause().getMessage();
+        String failed = "etcd at " + address + " could not be read (" + facts + "): ";
+        String plain = "check the address, or import etcdctl's dump if etcd needs TLS or a user";
+        return switch (status.getCode()) {
+            case UNAVAILABLE ->
+                    new MoveException(MoveException.Why.ETCD_UNREACHABLE, failed + plain);
+            case DEADLINE_EXCEEDED ->
+                    new MoveException(
+                            MoveException.Why.ETCD_UNREACHABLE,
+                            failed + "allow more time with --timeout");
+            case OUT_OF_RANGE ->
+                    new MoveException(
+                            MoveException.Why.CANNOT_RESUME,
+                            failed + "delete the checkpoint, if there is one, and begin again");
+            default -> new MoveException(MoveException.Why.ETCD_REFUSED, failed + plain);
+        };
+    }
+
+    @Override
+    public void close() {
+        etcd.close();
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.cli.move.source;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+
+/** Checks by their first and last lines that the exports in a dump are whole. */
+public final class ExportMarkers {
+
+    /** The version of the export format. */
+    public static final int FORMAT = 1;
+
+    private static final String ON_PURPOSE =
+            "; to import it as it is, remove the lines that have the field 'export'";
+
+    private long exports;
+    private long keys;
+    private boolean isOpen;
+
+    /** Takes the first or the last line of an export. */
+    void mark(JsonParser json, JsonFields line) throws JsonParseException {
+        switch (line.text("export")) {
+            case "begin" -> {
+                checkEnded(json);
+                if (line.count("format") != FORMAT) {
+                    throw line.error("this export needs a newer kvctl");
+                }
+                exports++;
+                isOpen = true;
+            }
+            case "end" -> {
+                long written = line.count("keys");
+                if (written != keys) {
+                    throw line.error(
+                            "the export had "
+                                    + written
+                                    + " keys, and now has "
+                                    + keys
+                                    + ON_PURPOSE);
+                }
+                isOpen = false;
+            }
+            default -> throw line.error("the field 'export' is neither 'begin' nor 'end'");
+        }
+        keys = 0;
+    }
+
+    void countKey() {
+        keys++;
+    }
+
+    /** Two exports may use one id for different leases. */
+    String leaseName(String id) {
+        return id.isEmpty() ? id : exports + "/" + id;
+    }
+
+    void checkEnded(JsonParser json) throws JsonParseException {
+        if (!isOpen) return;
+        throw new JsonParseException(
+                json, "the export is cut off before its last line" + ON_PURPOSE);
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.cli.move.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+
+import io.quorate.client.Bytes;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.util.Optional;
+
+/** Reads JSON within bounds on its memory. */
+public final class JsonInput {
+
+    /** Holds the longest value even if each of its bytes is an escape, and bounds the memory. */
+    static final int STRING_CHARS_MAX = 16 << 20;
+
+    private static final JsonFactory PARSERS =
+            new JsonFactoryBuilder()
+                    // A dump of Redis may have millions of names.
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxStringLength(STRING_CHARS_MAX)
+                                    .maxNameLength(STRING_CHARS_MAX)
+                                    .build())
+                    .build();
+
+    private JsonInput() {}
+
+    public static JsonParser of(Reader text) throws IOException {
+        return PARSERS.createParser(text);
+    }
+
+    public static JsonParser of(String text) throws IOException {
+        return PARSERS.createParser(text);
+    }
+
+    /** The bytes of a string. Java would put a question mark for half a surrogate pair. */
+    static Bytes utf8(JsonParser json, String text) throws JsonParseException {
+        byte[] bytes = text.getBytes(UTF_8);
+        if (new String(bytes, UTF_8).equals(text)) return Bytes.wrap(bytes);
+        throw new JsonParseException(json, "a string has half of a surrogate pair");
+    }
+
+    /** Reads the current value: the text of a string, a number or a boolean, else nothing. */
+    static Optional<String> scalar(JsonParser json) throws IOException {
+        JsonToken token = json.currentToken();
+        json.skipChildren();
+        boolean isText = token.isScalarValue() && token != JsonToken.VALUE_NULL;
+        return isText ? Optional.of(json.getText()) : Optional.empty();
+    }
+}

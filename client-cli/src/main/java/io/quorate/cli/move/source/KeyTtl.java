@@ -1,0 +1,24 @@
+package io.quorate.cli.move.source;
+
+/** The time to live of a key. */
+public sealed interface KeyTtl {
+
+    KeyTtl ENDLESS = new Endless();
+
+    /** The source's name for a lease that other keys may share; empty if there is none. */
+    String lease();
+
+    /** The key has no time to live. */
+    record Endless() implements KeyTtl {
+        @Override
+        public String lease() {
+            return "";
+        }
+    }
+
+    /** The key has this much time left; 0 if it has expired. */
+    record Left(long millis, String lease) implements KeyTtl {}
+
+    /** The key has a lease, and the source does not say how long that lasts. */
+    record Unknown(String lease) implements KeyTtl {}
+}

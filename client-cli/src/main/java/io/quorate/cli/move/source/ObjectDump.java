@@ -1,0 +1,177 @@
+package io.quorate.cli.move.source;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import io.quorate.client.Bytes;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads the dumps that have an object for each key: those of Quorate, etcd and Consul. The objects
+ * may follow each other or stand in lists, so that a dump may have gone through jq.
+ */
+final class ObjectDump {
+
+    private static final List<String> OF_QUORATE =
+            List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease");
+    private static final List<String> OF_ETCD =
+            List.of("key", "value", "lease", "create_revision", "mod_revision", "version");
+    private static final List<String> OF_ETCD_RESPONSE = List.of("header", "more", "count");
+    private static final List<String> OF_CONSUL =
+            List.of("key", "value", "flags", "namespace", "partition");
+
+    private final JsonParser json;
+    private final DumpFormat format;
+    private final Entry.Sink sink;
+    private final ExportMarkers frame = new ExportMarkers();
+
+    /** Of each key. Consul itself holds all its keys in memory. */
+    private final Map<Bytes, String> consulNamespaces = new HashMap<>();
+
+    private long etcdKeys;
+    private boolean etcdHasValues;
+    private boolean etcdHasMore;
+    private long flagged;
+
+    ObjectDump(JsonParser json, DumpFormat format, Entry.Sink sink) {
+        this.json = json;
+        this.format = format;
+        this.sink = sink;
+    }
+
+    /** Reads from the current token to the end, and returns warnings. */
+    List<String> read() throws IOException {
+        do {
+            if (json.isExpectedStartArrayToken()) {
+                while (json.nextToken() != JsonToken.END_ARRAY) object();
+            } else {
+                object();
+            }
+        } while (json.nextToken() != null);
+        frame.checkEnded(json);
+        checkEtcdIsWhole();
+        List<String> warnings = new ArrayList<>();
+        if (flagged > 0) {
+            warnings.add("Quorate does not keep Consul's flags; keys that have some: " + flagged);
+        }
+        long namespaces = consulNamespaces.values().stream().distinct().count();
+        if (namespaces > 1) warnings.add(namespaces + " namespaces of Consul go into one keyspace");
+        return warnings;
+    }
+
+    private void object() throws IOException {
+        expectObject();
+        var fields = new JsonFields(json);
+        boolean hasKvs = false;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            if (json.nextToken() == JsonToken.START_ARRAY && json.currentName().equals("kvs")) {
+                hasKvs = true;
+                etcdKvs();
+            } else {
+                fields.readField();
+            }
+        }
+        if (hasKvs || fields.has("header")) {
+            fields.allowOnly(OF_ETCD_RESPONSE);
+            boolean isCountOnly = !hasKvs && !fields.id("count").isEmpty();
+            etcdHasMore = isCountOnly || (fields.has("more") && fields.text("more").equals("true"));
+        } else if (fields.has("export")) {
+            frame.mark(json, fields);
+        } else {
+            frame.countKey();
+            sink.accept(entry(fields));
+        }
+    }
+
+    private void expectObject() throws JsonParseException {
+        if (json.isExpectedStartObjectToken()) return;
+        throw new JsonParseException(
+                json, "expected an object with a key and a value; for Redis, give --format redis");
+    }
+
+    private Entry entry(JsonFields fields) throws JsonParseException {
+        if (fields.has("Key") && fields.mentions("Value") && fields.mentions("Flags")) {
+            throw fields.error(
+                    "this is an answer of Consul's HTTP API; run 'consul kv export | kvctl"
+                            + " import'");
+        }
+        if (isOf(DumpFormat.ETCD, fields, "mod_revision")) return ofEtcd(fields);
+        if (isOf(DumpFormat.CONSUL, fields, "flags")) return ofConsul(fields);
+        return ofQuorate(fields);
+    }
+
+    private boolean isOf(DumpFormat candidate, JsonFields fields, String typicalField) {
+        return format == candidate || (format == DumpFormat.AUTO && fields.mentions(typicalField));
+    }
+
+    private Entry ofQuorate(JsonFields fields) throws JsonParseException {
+        fields.allowOnly(OF_QUORATE);
+        String lease = frame.leaseName(fields.id("lease"));
+        KeyTtl keyTtl =
+                fields.has("ttl_ms")
+                        ? new KeyTtl.Left(fields.count("ttl_ms"), lease)
+                        : untimed(lease);
+        return new Entry(fields.bytes("key"), Optional.of(fields.bytes("value")), keyTtl);
+    }
+
+    private Entry ofConsul(JsonFields fields) throws JsonParseException {
+        fields.allowOnly(OF_CONSUL);
+        if (!fields.id("flags").isEmpty()) flagged++;
+        Bytes key = fields.bytes("key");
+        String namespace = (scope(fields, "partition") + "/" + scope(fields, "namespace")).intern();
+        String first = consulNamespaces.computeIfAbsent(key, _ -> namespace);
+        if (!first.equals(namespace)) {
+            throw fields.error(
+                    "this key is in the namespaces "
+                            + JsonFields.shortened(first)
+                            + " and "
+                            + JsonFields.shortened(namespace)
+                            + " of Consul; import each into a keyspace of its own, as in 'consul kv"
+                            + " export -namespace NAME | kvctl import --keyspace NAME'");
+        }
+        return new Entry(key, Optional.of(fields.base64("value")), KeyTtl.ENDLESS);
+    }
+
+    private static String scope(JsonFields fields, String name) throws JsonParseException {
+        return fields.has(name) && !fields.text(name).isEmpty() ? fields.text(name) : "default";
+    }
+
+    private void etcdKvs() throws IOException {
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            expectObject();
+            sink.accept(ofEtcd(JsonFields.read(json)));
+        }
+    }
+
+    /** etcdctl leaves out a value that is empty. */
+    private Entry ofEtcd(JsonFields fields) throws JsonParseException {
+        fields.allowOnly(OF_ETCD);
+        etcdKeys++;
+        etcdHasValues |= fields.has("value");
+        Bytes value = fields.has("value") ? fields.base64("value") : Bytes.EMPTY;
+        return new Entry(fields.base64("key"), Optional.of(value), untimed(fields.id("lease")));
+    }
+
+    private void checkEtcdIsWhole() throws JsonParseException {
+        if (format == DumpFormat.ETCD) return;
+        String anyway = "; give --format etcd to import it as it is";
+        if (etcdHasMore) {
+            throw new JsonParseException(
+                    json, "etcd had more keys than the dump, as after --limit" + anyway);
+        }
+        if (etcdKeys > 0 && !etcdHasValues) {
+            throw new JsonParseException(json, "no key has a value, as after --keys-only" + anyway);
+        }
+    }
+
+    private static KeyTtl untimed(String lease) {
+        return lease.isEmpty() ? KeyTtl.ENDLESS : new KeyTtl.Unknown(lease);
+    }
+}

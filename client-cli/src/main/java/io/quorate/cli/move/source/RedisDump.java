@@ -1,0 +1,94 @@
+package io.quorate.cli.move.source;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+
+import io.quorate.client.Bytes;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Reads the JSON of redis-cli: objects of keys and values, as HGETALL gives, and lists of rows
+ * {@code [key, value]} or {@code [key, value, PTTL]}, as a script gives.
+ */
+final class RedisDump {
+
+    /** What PTTL answers for a key without a time to live, and for one that is gone. */
+    private static final long PTTL_ENDLESS = -1;
+
+    private static final long PTTL_GONE = -2;
+
+    private final JsonParser json;
+    private final Entry.Sink sink;
+
+    RedisDump(JsonParser json, Entry.Sink sink) {
+        this.json = json;
+        this.sink = sink;
+    }
+
+    /** Reads from the current token to the end. */
+    void read() throws IOException {
+        do {
+            if (json.isExpectedStartObjectToken()) {
+                while (json.nextToken() != JsonToken.END_OBJECT) pair();
+            } else {
+                expect(JsonToken.START_ARRAY);
+                while (json.nextToken() != JsonToken.END_ARRAY) row();
+            }
+        } while (json.nextToken() != null);
+    }
+
+    private void pair() throws IOException {
+        Bytes key = RawBytesDecoder.of(json, json.currentName());
+        json.nextToken();
+        sink.accept(new Entry(key, value(), KeyTtl.ENDLESS));
+    }
+
+    private void row() throws IOException {
+        if (json.hasToken(JsonToken.VALUE_STRING)) {
+            throw new JsonParseException(
+                    json,
+                    "a flat list may be keys alone, or keys and values in turn; dump a hash with"
+                            + " 'redis-cli -3 --json hgetall NAME'");
+        }
+        expect(JsonToken.START_ARRAY);
+        json.nextToken();
+        expect(JsonToken.VALUE_STRING);
+        Bytes key = RawBytesDecoder.of(json, json.getText());
+        Optional<Bytes> value = nextValue();
+        KeyTtl keyTtl = KeyTtl.ENDLESS;
+        if (json.nextToken() == JsonToken.VALUE_NUMBER_INT) {
+            long pttl = json.getLongValue();
+            if (pttl < PTTL_GONE) throw unexpected();
+            if (pttl != PTTL_ENDLESS) keyTtl = new KeyTtl.Left(Math.max(0, pttl), "");
+            json.nextToken();
+        }
+        expect(JsonToken.END_ARRAY);
+        sink.accept(new Entry(key, value, keyTtl));
+    }
+
+    /** A script's "no value" arrives as null or as false, by the version of the protocol. */
+    private Optional<Bytes> nextValue() throws IOException {
+        JsonToken token = json.nextToken();
+        if (token == JsonToken.END_ARRAY) throw unexpected();
+        return token.isBoolean() ? Optional.empty() : value();
+    }
+
+    private Optional<Bytes> value() throws IOException {
+        Optional<String> text = JsonInput.scalar(json);
+        if (text.isEmpty()) return Optional.empty();
+        return Optional.of(RawBytesDecoder.of(json, text.get()));
+    }
+
+    private void expect(JsonToken token) throws JsonParseException {
+        if (!json.hasToken(token)) throw unexpected();
+    }
+
+    private JsonParseException unexpected() {
+        return new JsonParseException(
+                json,
+                "expected an object of keys and values, or a list of rows [key, value, PTTL]");
+    }
+}

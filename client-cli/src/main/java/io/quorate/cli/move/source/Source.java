@@ -1,0 +1,35 @@
+package io.quorate.cli.move.source;
+
+import io.quorate.client.Bytes;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Where an import gets its keys. It gives the same keys in the same order each time. */
+public interface Source extends Closeable {
+
+    /**
+     * How far an import has come.
+     *
+     * @param revision the revision that it reads; 0 if the source has none
+     * @param entries how many entries it has dealt with
+     * @param lastKey the key of the last of them
+     */
+    record Position(long revision, long entries, Bytes lastKey) {}
+
+    /**
+     * What a source turned out to be.
+     *
+     * @param identity differs for a source with other keys
+     * @param revision its latest revision; 0 if it has none
+     */
+    record Checked(String identity, long revision) {}
+
+    /** Checks what can be checked before the first key is stored. */
+    Checked check(BooleanSupplier isInterrupted) throws IOException;
+
+    /** Reads the keys with a prefix that come after a position, and returns warnings. */
+    List<String> read(Bytes prefix, Position after, Entry.Sink sink) throws IOException;
+}

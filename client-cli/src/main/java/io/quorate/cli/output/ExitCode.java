@@ -1,0 +1,43 @@
+package io.quorate.cli.output;
+
+/** The exit codes of kvctl. */
+public final class ExitCode {
+
+    /** The command is done. */
+    public static final int DONE = 0;
+
+    /** The key does not exist, or the cluster refused the command. Nothing was changed. */
+    public static final int NOT_FOUND_OR_REFUSED = 1;
+
+    /** The command line is wrong. kvctl sent nothing. */
+    public static final int USAGE = 2;
+
+    /** No member could be reached, or none could serve the command. Nothing was changed. */
+    public static final int UNREACHABLE = 3;
+
+    /** The write may have taken effect, or may still do so. */
+    public static final int OUTCOME_UNKNOWN = 4;
+
+    /**
+     * Standard input, standard output or a file failed. The message says what became of the
+     * command.
+     */
+    public static final int BROKEN_STREAM = 5;
+
+    /** A compare of the transaction did not hold, so the cluster did its {@code else} part. */
+    public static final int COMPARE_FAILED = 6;
+
+    /** The cluster broke a guarantee. */
+    public static final int VIOLATED = 7;
+
+    /** A checker reached its limit and could not decide whether the cluster broke a guarantee. */
+    public static final int UNDECIDED = 8;
+
+    /** The lock or the leadership was lost while it was held. */
+    public static final int LOST = 9;
+
+    /** The key has several values, from writes that did not know of each other. */
+    public static final int CONFLICT = 10;
+
+    private ExitCode() {}
+}

@@ -1,0 +1,40 @@
+package io.quorate.cli.output;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Says in words why a file could not be read or written. Java's messages often name no reason. */
+public final class FileErrors {
+
+    private FileErrors() {}
+
+    /** The file and the reason, without a full stop. */
+    public static String message(IOException failed) {
+        return failed instanceof FileSystemException at
+                ? at.getFile() + ": " + reason(at)
+                : reason(failed);
+    }
+
+    /** The reason alone. */
+    public static String reason(Exception failed) {
+        return switch (failed) {
+            case NoSuchFileException _ -> "there is no such directory";
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException at when at.getReason() != null -> at.getReason();
+            default -> String.valueOf(failed.getMessage()).replaceFirst("\\.$", "");
+        };
+    }
+
+    /**
+     * Java lets a directory be opened, and then fails without naming it.
+     *
+     * @throws IOException if the path is a directory
+     */
+    public static void checkIsNoDirectory(Path path) throws IOException {
+        if (Files.isDirectory(path)) throw new IOException(path + " is a directory");
+    }
+}

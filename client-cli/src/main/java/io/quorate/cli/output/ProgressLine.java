@@ -1,0 +1,52 @@
+package io.quorate.cli.output;
+
+import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** On a terminal, shows twice a second how far a load is. Elsewhere it prints nothing. */
+public final class ProgressLine implements AutoCloseable {
+
+    private static final long PERIOD_MILLIS = 500;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Streams streams;
+    private final String label;
+    private final LongSupplier soFar;
+
+    private ProgressLine(Streams streams, String label, LongSupplier soFar) {
+        this.streams = streams;
+        this.label = label;
+        this.soFar = soFar;
+    }
+
+    public static ProgressLine show(Streams streams, String label, LongSupplier soFar) {
+        var progress = new ProgressLine(streams, label, soFar);
+        if (streams.errIsTerminal()) Thread.ofVirtual().start(progress::run);
+        return progress;
+    }
+
+    private void run() {
+        long before = 0;
+        try {
+            while (!closed.await(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
+                long now = soFar.getAsLong();
+                long rate = (now - before) * 1000 / PERIOD_MILLIS;
+                String line = String.format(Locale.ROOT, "%s: %,d done, %,d/s", label, now, rate);
+                streams.err().print("\r" + line + "\u001b[K");
+                streams.err().flush();
+                before = now;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        streams.err().print("\r\u001b[K");
+        streams.err().flush();
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

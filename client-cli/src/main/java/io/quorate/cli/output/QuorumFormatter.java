@@ -1,0 +1,97 @@
+package io.quorate.cli.output;
+
+import io.quorate.client.QuorumReceipt;
+import io.quorate.client.Ring;
+
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Formats what only quorum keyspaces return: replicas, hinted handoffs and read repairs. */
+public final class QuorumFormatter {
+
+    private QuorumFormatter() {}
+
+    /** Where a write is now, as in "on n1 and n3". */
+    static String describeWrite(QuorumReceipt write) {
+        String hints = write.hints().isEmpty() ? "" : ", and as a hint on " + all(write.hints());
+        String siblings = write.values() < 2 ? "" : "; the key has " + write.values() + " values";
+        return "on " + all(write.replicas()) + hints + siblings;
+    }
+
+    /** Who answered a read, and who was repaired. */
+    static String describeRead(QuorumReceipt read) {
+        var describe = new StringJoiner("; ", "", ".").add(all(read.replicas()) + " answered");
+        if (read.repairs().isEmpty() && read.replicas().size() > 1) describe.add("they agreed");
+        read.repairs()
+                .forEach(repair -> describe.add(repair.replica() + " " + describeRepair(repair)));
+        return describe.toString();
+    }
+
+    private static String describeRepair(QuorumReceipt.Repair repair) {
+        List<String> lacked = repair.lacked();
+        if (!lacked.isEmpty()) return "lacked " + all(lacked) + " and was sent " + it(lacked);
+        if (repair.outdated().isEmpty()) return "had missed a delete and was sent it";
+        return "still had "
+                + all(repair.outdated())
+                + " and was told to drop "
+                + it(repair.outdated());
+    }
+
+    private static String it(List<String> names) {
+        return names.size() == 1 ? "it" : "them";
+    }
+
+    private static String all(List<String> names) {
+        if (names.size() < 2) return names.isEmpty() ? "no member" : names.getFirst();
+        return String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
+    }
+
+    static void fields(Json json, QuorumReceipt receipt) {
+        json.object("quorum")
+                .field("replicas", receipt.replicas())
+                .field("hints", receipt.hints())
+                .field("context", receipt.context().toString())
+                .field("writes", receipt.writes())
+                .field("values", receipt.values())
+                .list("repairs");
+        for (QuorumReceipt.Repair repair : receipt.repairs()) {
+            json.object()
+                    .field("replica", repair.replica())
+                    .field("lacked", repair.lacked())
+                    .field("outdated", repair.outdated())
+                    .end();
+        }
+        json.endList().end();
+    }
+
+    public static void fields(Json json, Ring ring) {
+        json.object("ring")
+                .field("copies", ring.copies())
+                .field("r", ring.r())
+                .field("w", ring.w())
+                .field("conflict", rule(ring))
+                .field("replicas", ring.replicas())
+                .field("joining", ring.joining())
+                .field("leaving", ring.leaving())
+                .field("conflicts", ring.conflicts());
+        if (!ring.awaited().isEmpty()) json.field("awaited", ring.awaited());
+        json.end();
+    }
+
+    public static String describe(Ring ring) {
+        return "N=%d R=%d W=%d, %s, on %s"
+                        .formatted(
+                                ring.copies(), ring.r(), ring.w(), rule(ring), all(ring.replicas()))
+                + (ring.joining().isEmpty() ? "" : "; joining: " + all(ring.joining()))
+                + (ring.leaving().isEmpty() ? "" : "; leaving: " + all(ring.leaving()))
+                + (ring.awaited().isEmpty() ? "" : "; waits for: " + all(ring.awaited()))
+                + (ring.conflicts() == 0 ? "" : "; keys with several values: " + ring.conflicts());
+    }
+
+    private static String rule(Ring ring) {
+        return switch (ring.conflict()) {
+            case SIBLINGS -> "siblings";
+            case LAST_WRITER_WINS -> "lww";
+        };
+    }
+}

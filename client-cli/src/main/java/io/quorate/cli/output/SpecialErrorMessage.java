@@ -1,0 +1,73 @@
+package io.quorate.cli.output;
+
+import io.quorate.client.KvException;
+import io.quorate.client.core.Reason;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The message for an error whose reason's usual message would mislead.
+ *
+ * @param marker the text in the member's message that identifies the case
+ * @param description what went wrong
+ * @param advice what to do now
+ */
+record SpecialErrorMessage(Reason reason, String marker, String description, String advice) {
+
+    private static final List<SpecialErrorMessage> ALL =
+            List.of(
+                    new SpecialErrorMessage(
+                            Reason.UNSUPPORTED,
+                            "quorum keyspace",
+                            "the member does not support this request",
+                            "See docs/quorum.md"),
+                    new SpecialErrorMessage(
+                            Reason.UNSUPPORTED,
+                            "the lock of the fence",
+                            "the fence is from another group",
+                            "Give the lock and the write the same --keyspace"),
+                    new SpecialErrorMessage(
+                            Reason.WOULD_LOSE_QUORUM,
+                            "the keyspace ",
+                            "the change would stop a keyspace",
+                            "See all with --dry-run, or overrule them with --force"),
+                    new SpecialErrorMessage(
+                            Reason.KEYSPACE_FULL,
+                            "as many as it may",
+                            "there is no room for another keyspace of this kind",
+                            "Delete one first; see 'kvctl keyspace list'"),
+                    new SpecialErrorMessage(
+                            Reason.KEYSPACE_FULL,
+                            "may open files for only",
+                            "there is no room for another keyspace of this kind",
+                            "Raise that limit, or delete a keyspace first"),
+                    new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "no leader of group",
+                            "the keyspace's group has no leader at the moment",
+                            "See 'kvctl group list'"),
+                    new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "has lost its data directory",
+                            "the member has lost its disk",
+                            "Ask another member, and see 'kvctl member replace --help'"),
+                    new SpecialErrorMessage(
+                            Reason.BEHIND,
+                            "has no data yet",
+                            "the member has no data yet",
+                            "Try again when it has reached a majority, or ask another member"),
+                    new SpecialErrorMessage(
+                            Reason.OVERLOADED, "stood still", "the member was paused", "Try again"),
+                    new SpecialErrorMessage(
+                            Reason.STATE_UNSOUND,
+                            "for a snapshot",
+                            "the member could not take a snapshot",
+                            "See its log, or ask another member"));
+
+    static Optional<SpecialErrorMessage> of(KvException why) {
+        return ALL.stream()
+                .filter(one -> one.reason == why.reason() && why.facts().contains(one.marker))
+                .findFirst();
+    }
+}

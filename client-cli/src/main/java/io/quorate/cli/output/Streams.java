@@ -1,0 +1,142 @@
+package io.quorate.cli.output;
+
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * The standard streams of kvctl. Standard output is a plain stream and not a {@code PrintStream},
+ * which would swallow failures.
+ *
+ * @param err messages for people, always in UTF-8; the writer of a message flushes it
+ * @param inIsTerminal whether a person types standard input
+ * @param outIsTerminal whether a person reads standard output
+ * @param errIsTerminal whether a person reads standard error
+ * @param environment the environment variables
+ */
+public record Streams(
+        InputStream in,
+        OutputStream out,
+        PrintWriter err,
+        boolean inIsTerminal,
+        boolean outIsTerminal,
+        boolean errIsTerminal,
+        Map<String, String> environment) {
+
+    private static final int BUFFER_BYTES = 64 * 1024;
+
+    /** The process's own. */
+    public static Streams ofProcess() {
+        var err = new FileOutputStream(FileDescriptor.err);
+        return new Streams(
+                new FileInputStream(FileDescriptor.in),
+                new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
+                new PrintWriter(err, true, StandardCharsets.UTF_8),
+                isTerminal(0),
+                isTerminal(1),
+                isTerminal(2),
+                System.getenv());
+    }
+
+    /** Asks the kernel if it can: {@code System.console} is slow to load. */
+    @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
+    private static boolean isTerminal(int descriptor) {
+        try {
+            Path link = Path.of("/proc/self/fd/" + descriptor);
+            String target = Files.readSymbolicLink(link).toString();
+            return target.startsWith("/dev/pts/")
+                    || target.startsWith("/dev/tty")
+                    || target.equals("/dev/console");
+        } catch (IOException | UnsupportedOperationException noProc) {
+            return System.console() != null && System.console().isTerminal();
+        }
+    }
+
+    /**
+     * What a process that kvctl starts reads. In a script of the shell it is nothing, because the
+     * process would consume the rest of the script.
+     */
+    public Redirect inputOfProcesses() {
+        boolean isScript = in instanceof NoInput && !isTerminal(0);
+        return isScript ? Redirect.from(new File("/dev/null")) : Redirect.INHERIT;
+    }
+
+    /** Whether a person types the input and reads the output. */
+    public boolean isInteractive() {
+        return inIsTerminal && outIsTerminal;
+    }
+
+    /** Whether to colour what goes to standard output. */
+    public boolean colours() {
+        return outIsTerminal
+                && environment.getOrDefault("NO_COLOR", "").isEmpty()
+                && !environment.getOrDefault("TERM", "").equals("dumb");
+    }
+
+    /** Writes a line of text to standard output. */
+    public void line(String text) throws BrokenStream {
+        write((text + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Writes bytes to standard output. */
+    public void write(byte[] bytes) throws BrokenStream {
+        try {
+            out.write(bytes);
+        } catch (IOException failed) {
+            throw new BrokenStream(failed);
+        }
+    }
+
+    /** Flushes the output to the operating system. */
+    public void flush() throws BrokenStream {
+        try {
+            out.flush();
+        } catch (IOException failed) {
+            throw new BrokenStream(failed);
+        }
+    }
+
+    /** Writing to standard output failed. */
+    public static final class BrokenStream extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        public BrokenStream(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+
+        /**
+         * Whether the reader has closed the pipe, as {@code head} does. The system's message is in
+         * the user's language, so the kernel is asked first.
+         */
+        public boolean readerIsGone() {
+            return OutputPipe.isReaderGone()
+                    || String.valueOf(getMessage()).contains("Broken pipe");
+        }
+    }
+
+    /**
+     * The standard input of a command in the shell. The shell reads its commands from the real one,
+     * and a command that read it too would consume them.
+     */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // the first byte fails
+    public static final class NoInput extends InputStream {
+
+        @Override
+        public int read() throws IOException {
+            throw new IOException(
+                    "commands in the shell have none, so write the value on the line");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorate.cli.output;
+
+import io.quorate.client.Bytes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+
+/** Bytes as one line of text. */
+public final class Text {
+
+    private Text() {}
+
+    /**
+     * The text of bytes. Control characters, backslashes and bytes that are not UTF-8 become {@code
+     * \xNN}. So two different byte strings never look the same, and none disturbs a terminal.
+     */
+    public static String escaped(Bytes bytes) {
+        return bytes.text().map(Text::escapedText).orElseGet(() -> escapedBytes(bytes));
+    }
+
+    /** Bytes as one word of a command line, for bash and for 'kvctl shell'. */
+    public static String word(Bytes bytes) {
+        String text = escaped(bytes);
+        if (text.matches("[\\w./:,=+-]+")) return text;
+        if (text.matches("[^\"$`!\\\\]*")) return '"' + text + '"';
+        return "$'" + text.replace("'", "\\x27") + "'";
+    }
+
+    private static String escapedText(String text) {
+        var line = new StringBuilder(text.length());
+        text.codePoints()
+                .forEach(
+                        c -> {
+                            boolean plain = !Character.isISOControl(c) && c != '\\' && !isFormat(c);
+                            if (plain) line.appendCodePoint(c);
+                            else appendEscaped(line, new String(Character.toChars(c)));
+                        });
+        return line.toString();
+    }
+
+    private static boolean isFormat(int c) {
+        int type = Character.getType(c);
+        return type == Character.FORMAT
+                || type == Character.LINE_SEPARATOR
+                || type == Character.PARAGRAPH_SEPARATOR;
+    }
+
+    private static void appendEscaped(StringBuilder line, String character) {
+        for (byte b : character.getBytes(StandardCharsets.UTF_8)) appendEscaped(line, b);
+    }
+
+    private static void appendEscaped(StringBuilder line, byte b) {
+        line.append(String.format(Locale.ROOT, "\\x%02x", b & 0xFF));
+    }
+
+    private static String escapedBytes(Bytes bytes) {
+        var line = new StringBuilder();
+        for (byte b : bytes.toArray()) {
+            if (b >= ' ' && b < 127 && b != '\\') line.append((char) b);
+            else appendEscaped(line, b);
+        }
+        return line.toString();
+    }
+}

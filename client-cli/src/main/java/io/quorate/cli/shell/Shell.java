@@ -1,0 +1,109 @@
+package io.quorate.cli.shell;
+
+import io.quorate.cli.base.Clients;
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Streams;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs commands, one a line. Each does the same as a kvctl process, but the connections stay open.
+ * Used by one thread.
+ */
+public final class Shell {
+
+    /** The source of the commands. */
+    interface Lines {
+
+        /** The next line; empty at the end. */
+        Optional<String> next() throws IOException;
+
+        /** How to interrupt the next command. */
+        Interruption interruption();
+    }
+
+    /** Parses and runs one command, as the kvctl process does. */
+    public interface Runner {
+
+        /** Returns the command's exit code. */
+        int run(String[] args, Streams streams, Interruption interruption, Clients clients);
+    }
+
+    /** What happens after a command fails. */
+    enum OnFailure {
+        GOES_ON,
+        ENDS
+    }
+
+    private final Runner runner;
+    private final Streams streams;
+    private final Clients clients;
+    private final OnFailure onFailure;
+
+    /**
+     * @param defaults for the options of each command, by the names of their environment variables
+     */
+    Shell(
+            Runner runner,
+            Streams streams,
+            Map<String, String> defaults,
+            Clients clients,
+            OnFailure onFailure) {
+        this.runner = runner;
+        this.streams = forCommands(streams, defaults);
+        this.clients = clients;
+        this.onFailure = onFailure;
+    }
+
+    private static Streams forCommands(Streams streams, Map<String, String> defaults) {
+        var environment = new HashMap<>(streams.environment());
+        environment.putAll(defaults);
+        return new Streams(
+                new Streams.NoInput(),
+                streams.out(),
+                streams.err(),
+                false,
+                streams.outIsTerminal(),
+                streams.errIsTerminal(),
+                Map.copyOf(environment));
+    }
+
+    /** Runs all lines, and returns the exit code of the last command. */
+    int run(Lines lines) throws IOException {
+        int code = ExitCode.DONE;
+        while (true) {
+            Optional<String> line = lines.next();
+            if (line.isEmpty()) return code;
+            List<List<String>> commands;
+            try {
+                commands = ShellTokenizer.of(line.get());
+            } catch (ShellTokenizer.SyntaxException unfinished) {
+                streams.err().println("kvctl shell: " + unfinished.getMessage() + ".");
+                commands = List.of();
+                code = ExitCode.USAGE;
+                if (onFailure == OnFailure.ENDS) return code;
+            }
+            for (List<String> words : commands) {
+                if (words.equals(List.of("exit")) || words.equals(List.of("quit"))) return code;
+                code = execute(words, lines.interruption());
+                if (code != ExitCode.DONE && onFailure == OnFailure.ENDS) return code;
+            }
+        }
+    }
+
+    private int execute(List<String> words, Interruption interruption) {
+        if (words.getFirst().equals("shell")) {
+            streams.err().println("kvctl shell: you are in the shell already; 'exit' ends it.");
+            return ExitCode.USAGE;
+        }
+        int code = runner.run(words.toArray(String[]::new), streams, interruption, clients);
+        // An interrupted command leaves this flag behind. The next command must not see it.
+        Thread.interrupted();
+        return code;
+    }
+}

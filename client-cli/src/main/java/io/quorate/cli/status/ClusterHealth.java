@@ -1,0 +1,138 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.GroupStatus;
+import io.quorate.client.Groups;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.core.Reason;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Whether a cluster serves its clients, and what is wrong with its members.
+ *
+ * @param serves whether a majority has confirmed a leader
+ * @param leader its id; empty if no member knows one
+ * @param problems in words
+ */
+public record ClusterHealth(boolean serves, String leader, List<String> problems) {
+
+    /** A healthy member of a busy cluster lacks the writes that are on their way to it. */
+    private static final long LAG_REVISIONS_MAX = 10_000;
+
+    private static final String LOST_DISK = "has lost its data directory";
+
+    /**
+     * Asks for a linearizable read first. It waits for an election that is under way, and it
+     * detects a leader that has lost its majority.
+     */
+    static ClusterHealth of(KvClient client, List<String> endpoints) {
+        List<String> problems = new ArrayList<>();
+        long confirmed = 0;
+        try {
+            confirmed = confirmedRevision(client, "default");
+        } catch (KvException why) {
+            if (why.reason() == Reason.CANCELLED) throw why;
+            problems.add(ErrorMessages.cause(why));
+        }
+        MemberStatuses cluster = MemberStatuses.fetch(client, endpoints);
+        List<MemberStatus> statuses = cluster.statuses();
+        Optional<MemberStatus> best = statuses.stream().max(ClusterView.MOST_UP_TO_DATE);
+        String leader = best.map(MemberStatus::leader).orElse("");
+        boolean serves = problems.isEmpty() && !leader.isEmpty();
+        for (MemberStatus.Peer member : best.map(MemberStatus::members).orElse(List.of())) {
+            problems.addAll(problems(member.id(), cluster, confirmed));
+        }
+        List<String> reachable =
+                best.stream()
+                        .flatMap(status -> status.members().stream())
+                        .map(MemberStatus.Peer::id)
+                        .filter(
+                                id ->
+                                        statuses.stream()
+                                                .anyMatch(each -> each.header().node().equals(id)))
+                        .toList();
+        for (GroupView group : GroupView.fetch(client, cluster)) {
+            if (group.number() != Groups.FIRST) problems.addAll(problems(group, reachable));
+        }
+        return new ClusterHealth(serves, leader, problems.stream().distinct().toList());
+    }
+
+    /**
+     * A revision that includes all acknowledged writes.
+     *
+     * @throws KvException if no majority confirms one
+     */
+    public static long confirmedRevision(KvClient client, String keyspace) {
+        var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
+        return client.with(latest).keyspace(keyspace).get(Bytes.utf8("any")).header().revision();
+    }
+
+    private static List<String> problems(String id, MemberStatuses cluster, long confirmed) {
+        Optional<MemberStatus> own =
+                cluster.statuses().stream()
+                        .filter(each -> each.header().node().equals(id))
+                        .findFirst();
+        if (own.isEmpty()) return List.of(id + whyNoStatus(id, cluster));
+        long lag = confirmed - own.get().header().revision();
+        return Stream.concat(
+                        problem(own.get().role(), own.get().leader(), lag).stream(),
+                        own.get().problems().stream().map(what -> " " + what))
+                .map(what -> id + what)
+                .toList();
+    }
+
+    /** A member that refuses to give its status says why. A lost disk has no reason of its own. */
+    private static String whyNoStatus(String id, MemberStatuses cluster) {
+        for (MemberStatuses.Row row : cluster.rows()) {
+            if (row.failure().isEmpty() || !cluster.nameOf(row).equals(Optional.of(id))) continue;
+            if (row.failure().get().reason() == Reason.STATE_UNSOUND) return " has wrong data";
+            if (row.problem().contains(LOST_DISK)) return " " + LOST_DISK;
+        }
+        return " does not answer";
+    }
+
+    /** What is wrong in another group than 1, with the members that answer. */
+    static List<String> problems(GroupView group, List<String> members) {
+        String name = "group " + group.number();
+        if (!group.hasLeader()) return List.of(name + " has no leader");
+        List<String> problems = new ArrayList<>();
+        for (String id : members) {
+            GroupStatus own = group.byMember().get(id);
+            if (own == null) {
+                problems.add(id + " does not hold " + name + " yet");
+                continue;
+            }
+            problem(own.role(), own.leader(), group.best().revision() - own.revision())
+                    .ifPresent(what -> problems.add(id + what + " in " + name));
+        }
+        return problems;
+    }
+
+    private static Optional<String> problem(
+            MemberStatus.Role role, String leader, long lagRevisions) {
+        if (role == MemberStatus.Role.MENDING) return Optional.of(" is mending");
+        if (leader.isEmpty()) return Optional.of(" knows no leader");
+        return lagRevisions > LAG_REVISIONS_MAX ? Optional.of(" is catching up") : Optional.empty();
+    }
+
+    /** What scripts compare. */
+    String verdict() {
+        if (!serves) return "unavailable";
+        return problems.isEmpty() ? "healthy" : "degraded";
+    }
+
+    /** One line for people. */
+    String summary() {
+        List<String> facts = new ArrayList<>(problems);
+        if (serves) facts.addFirst(leader + " leads");
+        return verdict() + ": " + String.join("; ", facts);
+    }
+}

@@ -1,0 +1,157 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.client.GroupList;
+import io.quorate.client.GroupStatus;
+import io.quorate.client.KvClient;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One group, as all members that answer see it.
+ *
+ * @param byMember by their ids; at least one
+ */
+public record GroupView(SortedMap<String, GroupStatus> byMember) {
+
+    /**
+     * The groups of the members that returned a status, ascending. A release without groups names
+     * none.
+     */
+    static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
+        var asked =
+                cluster.rows().stream()
+                        .filter(one -> one.status().isPresent())
+                        .map(
+                                one ->
+                                        one.through(client)
+                                                .groups()
+                                                .listAsync(one.address())
+                                                .handle((list, _) -> Optional.ofNullable(list)))
+                        .toList();
+        return of(asked.stream().flatMap(response -> response.join().stream()).toList());
+    }
+
+    /**
+     * The groups of the members that can be found from some endpoints.
+     *
+     * @throws KvException if no member lists them
+     */
+    public static List<GroupView> require(KvClient client, List<String> endpoints) {
+        List<GroupView> all = fetch(client, MemberStatuses.fetch(client, endpoints));
+        return all.isEmpty() ? of(List.of(client.groups().list())) : all;
+    }
+
+    static List<GroupView> of(List<GroupList> lists) {
+        var groups = new TreeMap<Integer, SortedMap<String, GroupStatus>>();
+        for (GroupList list : lists) {
+            for (GroupStatus group : list.groups()) {
+                groups.computeIfAbsent(group.number(), _ -> new TreeMap<>())
+                        .put(list.header().node(), group);
+            }
+        }
+        return groups.values().stream().map(GroupView::new).toList();
+    }
+
+    /** The status from the most up-to-date member. */
+    GroupStatus best() {
+        return Collections.max(
+                byMember.values(),
+                Comparator.comparingLong(GroupStatus::term)
+                        .thenComparing(status -> !status.leader().isEmpty())
+                        .thenComparingLong(GroupStatus::appliedIndex));
+    }
+
+    public int number() {
+        return best().number();
+    }
+
+    boolean hasLeader() {
+        return !best().leader().isEmpty();
+    }
+
+    /** How many committed entries a member still has to apply. */
+    long lag(GroupStatus member) {
+        long committed =
+                byMember.values().stream().mapToLong(GroupStatus::commitIndex).max().orElse(0);
+        return Math.max(0, committed - member.appliedIndex());
+    }
+
+    /** The lag of the slowest member. */
+    long lag() {
+        return byMember.values().stream().mapToLong(this::lag).max().orElse(0);
+    }
+
+    /** A table for rows of groups, with more columns at its end. */
+    static Table table(String... more) {
+        return new Table(
+                joined(
+                        more,
+                        "GROUP",
+                        "KEYSPACE",
+                        "ENGINE",
+                        "LEADER",
+                        "TERM",
+                        "REVISION",
+                        "LAG",
+                        "STORE"));
+    }
+
+    public static void print(List<GroupView> groups, Streams streams) throws Streams.BrokenStream {
+        Table table = table();
+        groups.forEach(group -> group.row(table));
+        table.print(streams);
+        for (GroupView group : groups) {
+            GroupStatus best = group.best();
+            if (best.whyBehind().isEmpty()) continue;
+            streams.line(
+                    "Group %d does not have the cluster's members yet: it %s."
+                            .formatted(best.number(), best.whyBehind()));
+        }
+    }
+
+    void row(Table table, String... more) {
+        GroupStatus best = best();
+        table.row(
+                hasLeader() ? Table.Tone.PLAIN : Table.Tone.BAD,
+                joined(
+                        more,
+                        Integer.toString(best.number()),
+                        best.keyspace().isEmpty() ? "*" : best.keyspace(),
+                        best.engine(),
+                        hasLeader() ? best.leader() : "none",
+                        Long.toString(best.term()),
+                        Long.toString(best.revision()),
+                        Long.toString(lag()),
+                        TopView.size(best.storeBytes())));
+    }
+
+    private static String[] joined(String[] last, String... first) {
+        return Stream.concat(Stream.of(first), Stream.of(last)).toArray(String[]::new);
+    }
+
+    /** Adds its fields to the object that is open. */
+    public Json fields(Json json) {
+        GroupStatus best = best();
+        json.field("group", best.number())
+                .field("keyspace", best.keyspace())
+                .field("engine", best.engine())
+                .field("leader", best.leader())
+                .field("term", best.term())
+                .field("revision", best.revision())
+                .field("lag", lag())
+                .field("store_bytes", best.storeBytes())
+                .list("voters");
+        best.voters().forEach(json::value);
+        json.endList();
+        return best.whyBehind().isEmpty() ? json : json.field("why_behind", best.whyBehind());
+    }
+}

@@ -1,0 +1,190 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.base.GlobalOptions;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Peer;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/**
+ * The status of all members that can be found from some endpoints.
+ *
+ * @param rows in the order in which kvctl asked
+ */
+public record MemberStatuses(List<Row> rows) {
+
+    /**
+     * The status of a member, or why there is none.
+     *
+     * @param id of the member that answered or was meant; empty for an endpoint that is down
+     * @param address the endpoint that was asked, or the address that the member announces
+     * @param nanos how long the response took
+     */
+    public record Row(
+            String id,
+            String address,
+            Optional<MemberStatus> status,
+            Optional<KvException> failure,
+            long nanos) {
+
+        /** Why there is no status, in words. */
+        String problem() {
+            return failure.map(why -> why.facts().replace(address + ": ", "")).orElse("");
+        }
+
+        /** A client whose requests to {@link #address} reach this member and no other. */
+        public KvClient through(KvClient client) {
+            return id.isEmpty() ? client : client.atMember(id);
+        }
+    }
+
+    /** Asks every endpoint, and every member that those name. */
+    public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
+        var first =
+                new MemberStatuses(
+                        all(
+                                endpoints.stream()
+                                        .distinct()
+                                        .map(address -> requestStatus(client, "", address))));
+        List<Row> others =
+                all(
+                        first.missingMembers().stream()
+                                .map(
+                                        peer ->
+                                                requestStatus(
+                                                        client.atMember(peer.id()),
+                                                        peer.id(),
+                                                        peer.clientAddress())));
+        var cluster =
+                new MemberStatuses(Stream.concat(first.rows.stream(), others.stream()).toList());
+        boolean byDefault = endpoints.equals(List.of(GlobalOptions.ENDPOINTS_DEFAULT.split(",")));
+        if (!cluster.anyResponded() || !byDefault) return cluster;
+        return new MemberStatuses(
+                cluster.rows.stream().filter(one -> !cluster.isNoMember(one)).toList());
+    }
+
+    /**
+     * The same, if a member has to answer.
+     *
+     * @throws KvException if none does
+     */
+    public static MemberStatuses require(KvClient client, List<String> endpoints) {
+        MemberStatuses cluster = fetch(client, endpoints);
+        if (!cluster.anyResponded()) throw cluster.rows.getFirst().failure().orElseThrow();
+        return cluster;
+    }
+
+    /** Asks all at once. */
+    private static List<Row> all(Stream<CompletableFuture<Row>> asked) {
+        return asked.toList().stream().map(CompletableFuture::join).toList();
+    }
+
+    private static CompletableFuture<Row> requestStatus(
+            KvClient client, String id, String address) {
+        long begun = System.nanoTime();
+        return client.statusAsync(address)
+                .handle((status, failed) -> row(id, address, status, failed, begun));
+    }
+
+    private static Row row(
+            String id, String address, MemberStatus status, Throwable failed, long begun) {
+        long nanos = System.nanoTime() - begun;
+        if (failed == null)
+            return new Row(
+                    status.header().node(), address, Optional.of(status), Optional.empty(), nanos);
+        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
+        if (!(cause instanceof KvException why)) throw new CompletionException(cause);
+        return new Row(id, address, Optional.empty(), Optional.of(why), nanos);
+    }
+
+    /** The members that have an address and no row, each once. */
+    private Collection<Peer> missingMembers() {
+        Map<String, Peer> named = new LinkedHashMap<>();
+        for (MemberStatus status : statuses()) {
+            for (Peer peer : status.members()) {
+                if (!peer.clientAddress().isEmpty()) named.putIfAbsent(peer.id(), peer);
+            }
+        }
+        for (Row one : rows) nameOf(one).ifPresent(named::remove);
+        return named.values();
+    }
+
+    /** Whether this is a default endpoint that is down and that no member names. */
+    private boolean isNoMember(Row one) {
+        return one.status().isEmpty() && nameOf(one).isEmpty();
+    }
+
+    public boolean anyResponded() {
+        return rows.stream().anyMatch(one -> one.status().isPresent());
+    }
+
+    /** One row for each member, with its id. Those that answered come first. */
+    public List<Row> members() {
+        Map<String, Row> byId = new LinkedHashMap<>();
+        for (Row one : rows) {
+            if (one.status().isPresent()) byId.putIfAbsent(one.id(), one);
+        }
+        for (Row one : rows) {
+            nameOf(one)
+                    .ifPresent(
+                            id ->
+                                    byId.putIfAbsent(
+                                            id,
+                                            new Row(
+                                                    id,
+                                                    one.address(),
+                                                    one.status(),
+                                                    one.failure(),
+                                                    one.nanos())));
+        }
+        return List.copyOf(byId.values());
+    }
+
+    /** The statuses of the members that answered. */
+    public List<MemberStatus> statuses() {
+        return rows.stream().flatMap(one -> one.status().stream()).toList();
+    }
+
+    /**
+     * The id of the member at an address, as it says itself or as another member says. An address
+     * that several announce is a balancer's, and names none.
+     */
+    Optional<String> nameOf(Row one) {
+        if (!one.id().isEmpty()) return Optional.of(one.id());
+        List<String> ids = announcers(one.address());
+        return ids.size() == 1 ? Optional.of(ids.getFirst()) : Optional.empty();
+    }
+
+    private List<String> announcers(String address) {
+        return statuses().stream()
+                .flatMap(status -> status.members().stream())
+                .filter(peer -> peer.clientAddress().equals(address))
+                .map(Peer::id)
+                .distinct()
+                .toList();
+    }
+
+    /** The highest commit index that any member knows. */
+    long commitMax() {
+        return statuses().stream().mapToLong(MemberStatus::commitIndex).max().orElse(0);
+    }
+
+    /** How many log entries a member's state is behind {@link #commitMax}. */
+    long lag(MemberStatus status) {
+        return Math.max(0, commitMax() - status.appliedIndex());
+    }
+
+    /** What the engine of the members calls the number of a leadership. */
+    String termLabel() {
+        return statuses().stream().anyMatch(it -> it.engine().equals("paxos")) ? "ballot" : "term";
+    }
+}

@@ -1,0 +1,205 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.status.MemberStatuses.Row;
+import io.quorate.client.KvClient;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Peer;
+import io.quorate.client.MemberStatus.Role;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+@Command(
+        name = "status",
+        description = "Shows which member leads, and which members lag or are down.",
+        footer = {
+            "",
+            "kvctl asks every endpoint, and every member that those name. This works without a",
+            "majority, too. LAG is how many log entries a member still has to apply, compared with",
+            "the highest COMMIT of all members.",
+            "",
+            "ROLE is leader, follower, candidate or learner. A member that is 'mending' repairs",
+            "its damaged journal and does not vote. An 'outsider' is not a member: it was not",
+            "added yet, or it was removed.",
+            "",
+            "The table is about group 1. If there are more groups, that of 'group list' follows.",
+            "",
+            "Examples:",
+            "  kvctl status",
+            "  kvctl status --endpoints 10.0.0.1:7101 -o json"
+        })
+public final class StatusCommand extends Subcommand {
+
+    /**
+     * Scripts wait for exactly this {@code cluster_version} before they create groups. So that
+     * field stops here, and {@code feature_level} goes on.
+     */
+    private static final int VERSION_WITH_GROUPS = 3;
+
+    @Option(
+            names = "--check",
+            description = "End with exit code 3 unless a majority confirms a leader.")
+    private boolean checks;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        Optional<ClusterHealth> health =
+                checks
+                        ? Optional.of(ClusterHealth.of(client, globals().endpoints()))
+                        : Optional.empty();
+        MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
+        List<GroupView> groups = GroupView.fetch(client, cluster);
+        if (wantsJson()) streams.line(json(cluster, groups));
+        else print(cluster, groups, streams);
+        if (health.isPresent() && !health.get().serves()) {
+            streams.flush();
+            printError("UNAVAILABLE", health.get().summary(), streams);
+            return ExitCode.UNREACHABLE;
+        }
+        if (cluster.anyResponded()) return ExitCode.DONE;
+        if (!wantsJson()) {
+            streams.err()
+                    .println(
+                            "kvctl status: no member answered. Check that kvd runs there, or name"
+                                    + " other members with --endpoints.");
+        }
+        return ExitCode.UNREACHABLE;
+    }
+
+    private static void print(MemberStatuses cluster, List<GroupView> groups, Streams streams)
+            throws IOException {
+        table(cluster).print(streams);
+        if (groups.size() <= 1) return;
+        streams.line("");
+        GroupView.print(groups, streams);
+    }
+
+    public static Table table(MemberStatuses cluster) {
+        var table =
+                new Table(
+                        "ID",
+                        "ROLE",
+                        cluster.termLabel().toUpperCase(Locale.ROOT),
+                        "LEADER",
+                        "COMMIT",
+                        "APPLIED",
+                        "LAG",
+                        "ADDRESS",
+                        "PEER ADDRESS",
+                        "VERSION");
+        for (Row one : cluster.rows()) {
+            String id = cluster.nameOf(one).orElse("?");
+            if (one.status().isEmpty()) {
+                table.row(
+                        Table.Tone.BAD,
+                        id,
+                        "down",
+                        "",
+                        "",
+                        "",
+                        "",
+                        "",
+                        one.address(),
+                        one.problem());
+                continue;
+            }
+            MemberStatus status = one.status().get();
+            String peer =
+                    status.members().stream()
+                            .filter(member -> member.id().equals(id))
+                            .map(Peer::peerAddress)
+                            .findFirst()
+                            .orElse("");
+            table.row(
+                    tone(status.role()),
+                    id,
+                    status.role().name().toLowerCase(Locale.ROOT),
+                    Long.toString(status.header().term()),
+                    status.leader().isEmpty() ? "none" : status.leader(),
+                    Long.toString(status.commitIndex()),
+                    Long.toString(status.appliedIndex()),
+                    Long.toString(cluster.lag(status)),
+                    one.address(),
+                    peer,
+                    status.version());
+        }
+        return table;
+    }
+
+    static Table.Tone tone(Role role) {
+        return switch (role) {
+            case LEADER -> Table.Tone.GOOD;
+            case MENDING -> Table.Tone.BAD;
+            case FOLLOWER, CANDIDATE, LEARNER, OUTSIDER, OTHER -> Table.Tone.PLAIN;
+        };
+    }
+
+    private static String json(MemberStatuses cluster, List<GroupView> groups) {
+        Json json = members(new Json().object(), cluster);
+        if (groups.size() > 1) {
+            json.list("groups");
+            groups.forEach(group -> group.fields(json.object()).end());
+            json.endList();
+        }
+        return json.end().toString();
+    }
+
+    /** Adds the list of members to the object that is open. */
+    public static Json members(Json json, MemberStatuses cluster) {
+        json.list("members");
+        for (Row one : cluster.rows()) {
+            json.object().field("address", one.address()).field("up", one.status().isPresent());
+            if (one.status().isPresent()) {
+                fields(json, one.status().get(), cluster.lag(one.status().get()));
+            } else {
+                json.field("problem", one.problem());
+                cluster.nameOf(one).ifPresent(id -> json.field("id", id));
+            }
+            json.end();
+        }
+        return json.endList();
+    }
+
+    private static void fields(Json json, MemberStatus status, long lag) {
+        json.field("id", status.header().node())
+                .field("role", status.role().name().toLowerCase(Locale.ROOT))
+                .field("term", status.header().term())
+                .field("leader", status.leader())
+                .field("commit_index", status.commitIndex())
+                .field("applied_index", status.appliedIndex())
+                .field("lag", lag)
+                .field("last_index", status.lastIndex())
+                .field("last_term", status.lastTerm())
+                .field("first_index", status.firstIndex())
+                .field("journal_bytes", status.journalBytes())
+                .field("store_bytes", status.storeBytes())
+                .field("compacted_revision", status.compactedRevision())
+                .field("removed_revision", status.removedRevision())
+                .field("version", status.version())
+                .field("cluster_version", Math.min(status.clusterVersion(), VERSION_WITH_GROUPS))
+                .field("feature_level", status.clusterVersion())
+                .field("engine", status.engine())
+                .list("members");
+        for (Peer peer : status.members()) {
+            json.object()
+                    .field("id", peer.id())
+                    .field("client_address", peer.clientAddress())
+                    .field("peer_address", peer.peerAddress())
+                    .field("learner", peer.learner())
+                    .field("connected", peer.connected())
+                    .field("match_index", peer.matchIndex())
+                    .end();
+        }
+        json.endList().header(status.header());
+    }
+}

@@ -1,0 +1,194 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.cli.status.MemberStatuses.Row;
+import io.quorate.client.MemberStatus;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+
+/**
+ * What {@code kvctl top} shows at one moment: the members, and how fast each has applied entries
+ * since the moment before.
+ *
+ * @param rates entries per second by member id, for the members that answered both times
+ */
+record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, TopGroups groups) {
+
+    /** The first view, without rates. */
+    static TopView first(MemberStatuses cluster, List<GroupView> groups, long atNanos) {
+        return new TopView(cluster, atNanos, Map.of(), new TopGroups(groups, Map.of()));
+    }
+
+    /** The next view, with the rates since this one. */
+    TopView next(MemberStatuses now, List<GroupView> groupsNow, long nowNanos) {
+        double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
+        Map<String, Long> before = applied(cluster);
+        var rates = new TreeMap<String, Double>();
+        applied(now)
+                .forEach(
+                        (id, applied) -> {
+                            if (!before.containsKey(id)) return;
+                            rates.put(id, Math.max(0, applied - before.get(id)) / seconds);
+                        });
+        return new TopView(now, nowNanos, rates, groups.next(groupsNow, seconds));
+    }
+
+    private static Map<String, Long> applied(MemberStatuses cluster) {
+        var applied = new TreeMap<String, Long>();
+        for (MemberStatus status : cluster.statuses()) {
+            applied.put(status.header().node(), status.appliedIndex());
+        }
+        return applied;
+    }
+
+    /** The rate of the cluster: that of its fastest member. */
+    private double entriesPerSecond() {
+        return rates.values().stream().mapToDouble(Double::doubleValue).max().orElse(0);
+    }
+
+    private String leader() {
+        return cluster.statuses().stream()
+                .filter(status -> status.role() == MemberStatus.Role.LEADER)
+                .max(Comparator.comparingLong(status -> status.header().term()))
+                .map(status -> status.header().node())
+                .orElse("");
+    }
+
+    private long term() {
+        return cluster.statuses().stream().mapToLong(now -> now.header().term()).max().orElse(0);
+    }
+
+    private long revision() {
+        return cluster.statuses().stream()
+                .mapToLong(now -> now.header().revision())
+                .max()
+                .orElse(0);
+    }
+
+    void print(Streams streams) throws Streams.BrokenStream {
+        streams.line(
+                "leader %s   %s %d   revision %d   %s entries/s"
+                        .formatted(
+                                leader().isEmpty() ? "none" : leader(),
+                                cluster.termLabel(),
+                                term(),
+                                revision(),
+                                decimal(entriesPerSecond())));
+        var table =
+                new Table(
+                        "ID",
+                        "ROLE",
+                        cluster.termLabel().toUpperCase(Locale.ROOT),
+                        "COMMIT",
+                        "APPLIED",
+                        "LAG",
+                        "ENTRIES/S",
+                        "JOURNAL",
+                        "STORE",
+                        "ANSWER",
+                        "ADDRESS",
+                        "VERSION");
+        for (Row one : cluster.rows()) row(table, one);
+        table.print(streams);
+        groups.print(streams);
+    }
+
+    private void row(Table table, Row one) {
+        String id = cluster.nameOf(one).orElse("?");
+        if (one.status().isEmpty()) {
+            table.row(
+                    Table.Tone.BAD,
+                    id,
+                    "down",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    "",
+                    one.address(),
+                    one.problem());
+            return;
+        }
+        MemberStatus status = one.status().get();
+        table.row(
+                StatusCommand.tone(status.role()),
+                id,
+                role(status),
+                Long.toString(status.header().term()),
+                Long.toString(status.commitIndex()),
+                Long.toString(status.appliedIndex()),
+                Long.toString(cluster.lag(status)),
+                rate(id).isPresent() ? decimal(rate(id).getAsDouble()) : "",
+                size(status.journalBytes()),
+                size(status.storeBytes()),
+                decimal(one.nanos() / 1e6) + " ms",
+                one.address(),
+                status.version());
+    }
+
+    private OptionalDouble rate(String id) {
+        return rates.containsKey(id) ? OptionalDouble.of(rates.get(id)) : OptionalDouble.empty();
+    }
+
+    private static String role(MemberStatus status) {
+        return status.role().name().toLowerCase(Locale.ROOT);
+    }
+
+    static String decimal(double value) {
+        return String.format(Locale.ROOT, "%.1f", value);
+    }
+
+    static String size(long bytes) {
+        return decimal(bytes / 1024.0 / 1024.0) + " MiB";
+    }
+
+    /**
+     * One line of JSON. Fields that mean the same as in {@code kvctl status -o json} have the same
+     * names.
+     */
+    String json() {
+        var json =
+                new Json()
+                        .object()
+                        .field("leader", leader())
+                        .field("term", term())
+                        .field("revision", revision())
+                        .field("entries_per_second", entriesPerSecond(), 1)
+                        .list("members");
+        for (Row one : cluster.rows()) {
+            String id = cluster.nameOf(one).orElse("");
+            json.object()
+                    .field("address", one.address())
+                    .field("up", one.status().isPresent())
+                    .field("id", id);
+            if (one.status().isPresent()) fields(json, id, one.status().get(), one.nanos());
+            else json.field("problem", one.problem());
+            json.end();
+        }
+        return groups.fields(json.endList()).end().toString();
+    }
+
+    private void fields(Json json, String id, MemberStatus status, long nanos) {
+        json.field("role", role(status))
+                .field("term", status.header().term())
+                .field("leader", status.leader())
+                .field("commit_index", status.commitIndex())
+                .field("applied_index", status.appliedIndex())
+                .field("lag", cluster.lag(status));
+        rate(id).ifPresent(rate -> json.field("entries_per_second", rate, 1));
+        json.field("journal_bytes", status.journalBytes())
+                .field("store_bytes", status.storeBytes())
+                .field("answer_ms", nanos / 1e6, 1)
+                .field("version", status.version());
+    }
+}

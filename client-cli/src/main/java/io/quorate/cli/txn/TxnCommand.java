@@ -1,0 +1,139 @@
+package io.quorate.cli.txn;
+
+import io.quorate.cli.base.Arguments;
+import io.quorate.cli.base.ByteOrderMark;
+import io.quorate.cli.kv.WriteCommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+@Command(
+        name = "txn",
+        description = "Does several operations as one change, depending on compares.",
+        footer = {
+            "",
+            "The transaction is the argument or, without one, standard input:",
+            "  if COMPARE; COMPARE; ... then OPERATION; OPERATION; ... else OPERATION; ...",
+            "A new line separates like a semicolon, and '#' begins a comment. If all compares",
+            "hold, the 'then' part is done, else the 'else' part. You can leave out any part.",
+            "",
+            "Compares, where = can also be !=, < or >:",
+            "  value(K) = V      the value of key K",
+            "  version(K) = N    how many times K was written since it was created",
+            "  create(K) = N     the revision that created K",
+            "  mod(K) = N        the revision that last changed K",
+            "  lease(K) = N      the lease that K is attached to",
+            "  exists(K)         absent(K)",
+            "Operations; each sees the effects of those before it:",
+            "  put K V           put --lease ID K V",
+            "  get K             range START END     range --prefix P",
+            "  delete K          delete START END    delete --prefix P",
+            "'range' also takes --limit N, --sort-by WHAT and --order asc|desc, as 'kvctl range'",
+            "does. Write them before START or --prefix.",
+            "",
+            "Put words with spaces in '...' or \"...\". In \"...\", \\n, \\r, \\t, \\\", \\\\ and",
+            "\\xNN are escapes. Quote 'then' and 'else' where they are a key or a value.",
+            "",
+            "The exit code is 0 if the 'then' part was done, and 6 if the 'else' part was done.",
+            "",
+            "Examples:",
+            "  kvctl txn 'if absent(owner) then put owner me else get owner'",
+            "  kvctl txn 'put a 1; put b 2'        two keys at one revision",
+            "  kvctl txn --session mine 'put a 3'  as part of a session",
+            "  kvctl txn < transaction.txt"
+        })
+public final class TxnCommand extends WriteCommand {
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "TRANSACTION",
+            description = "The transaction. Default: standard input")
+    private Optional<String> text;
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        Txn txn = txn(streams);
+        Optional<TxnResult> decided = runTxn(store, txn, streams);
+        if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
+        TxnResult result = decided.get();
+        if (wantsJson()) {
+            var json = new Json().object();
+            branch(json, result.branch());
+            streams.line(json.header(result.header()).end().toString());
+        } else {
+            String done = result.succeeded() ? "success" : "failure";
+            streams.line(done + ", revision " + result.header().revision());
+            print(result.results(), streams);
+        }
+        return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
+    }
+
+    private Txn txn(Streams streams) throws IOException {
+        if (text.isEmpty() && streams.inIsTerminal()) {
+            streams.err().println("kvctl txn: type the transaction, and then Ctrl-D.");
+        }
+        String given =
+                text.isPresent()
+                        ? text.get()
+                        : Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
+        try {
+            Txn txn = TxnParser.read(given);
+            if (!txn.equals(Txn.when())) return txn;
+        } catch (TxnParser.SyntaxException unreadable) {
+            throw usageError(unreadable.getMessage());
+        }
+        throw usageError("the transaction is empty");
+    }
+
+    private static void print(List<TxnResult.Each> results, Streams streams) throws IOException {
+        for (TxnResult.Each each : results) {
+            switch (each) {
+                case TxnResult.Put _ -> streams.line("stored");
+                case TxnResult.Deleted deleted -> streams.line("deleted " + deleted.count());
+                case TxnResult.Read read -> {
+                    streams.line("found " + read.kvs().size());
+                    for (KeyValue kv : read.kvs()) {
+                        streams.line(Text.escaped(kv.key()) + "\t" + Text.escaped(kv.value()));
+                    }
+                }
+                case TxnResult.Branch nested -> print(nested.results(), streams);
+            }
+        }
+    }
+
+    private static void branch(Json json, TxnResult.Branch branch) {
+        json.field("succeeded", branch.succeeded()).list("results");
+        for (TxnResult.Each each : branch.results()) {
+            json.object();
+            switch (each) {
+                case TxnResult.Put _ -> json.field("operation", "put");
+                case TxnResult.Deleted deleted ->
+                        json.field("operation", "delete").field("deleted", deleted.count());
+                case TxnResult.Read read -> {
+                    json.field("operation", "read").list("kvs");
+                    for (KeyValue kv : read.kvs()) json.object().fields(kv).end();
+                    json.endList();
+                }
+                case TxnResult.Branch nested -> {
+                    json.field("operation", "txn");
+                    branch(json, nested);
+                }
+            }
+            json.end();
+        }
+        json.endList();
+    }
+}

@@ -1,0 +1,206 @@
+package io.quorate.cli.txn;
+
+import io.quorate.cli.base.Escapes;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.client.Bytes;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Splits a transaction's text into statements and words. White space ends a word. Text in {@code
+ * '...'} is taken literally. In {@code "..."}, a backslash comes before a quote, a backslash,
+ * {@code n}, {@code r}, {@code t} or {@code xNN}. In compares, {@code = != < >} outside quotes are
+ * words of their own, and parentheses around words are dropped. {@code #} begins a comment.
+ */
+final class TxnTokenizer {
+
+    /**
+     * Words that belong together.
+     *
+     * @param line where it begins, from 1
+     */
+    record Statement(int line, List<String> words) {
+
+        int size() {
+            return words.size();
+        }
+
+        String word(int at) {
+            return words.get(at);
+        }
+
+        /** A key or a value. */
+        Bytes bytes(int at) {
+            return Subcommand.bytes(words.get(at));
+        }
+    }
+
+    private final String text;
+    private final List<Statement> statements = new ArrayList<>();
+    private final StringBuilder word = new StringBuilder();
+    private List<String> words = new ArrayList<>();
+    private int at;
+    private int line = 1;
+    private boolean inWord;
+    private boolean isQuoted;
+    private boolean inCompares;
+
+    /** The open parentheses of a compare, the last one first. */
+    private final Deque<Parenthesis> open = new ArrayDeque<>();
+
+    /** What a pair of parentheses in a compare is for. */
+    private enum Parenthesis {
+        AROUND_KEY,
+        AROUND_MORE,
+        PART_OF_WORD
+    }
+
+    private TxnTokenizer(String text) {
+        this.text = text;
+    }
+
+    static List<Statement> statements(String text) throws TxnParser.SyntaxException {
+        var split = new TxnTokenizer(text);
+        while (split.at < text.length()) split.step();
+        split.endStatement();
+        return split.statements;
+    }
+
+    private void step() throws TxnParser.SyntaxException {
+        char c = text.charAt(at);
+        switch (c) {
+            case '\n', ';' -> {
+                endStatement();
+                if (c == '\n') line++;
+                at++;
+            }
+            case ' ', '\t', '\r' -> {
+                endWord();
+                at++;
+            }
+            case '#' -> {
+                if (inWord) take(c);
+                else while (at < text.length() && text.charAt(at) != '\n') at++;
+            }
+            case '\'' -> single();
+            case '"' -> quoted();
+            default -> {
+                if (inCompares && "()=!<>".indexOf(c) >= 0) sign(c);
+                else take(c);
+            }
+        }
+    }
+
+    private void take(char c) {
+        word.append(c);
+        inWord = true;
+        at++;
+    }
+
+    /** A sign of a compare. */
+    private void sign(char c) throws TxnParser.SyntaxException {
+        if (c == '(' || c == ')') {
+            parenthesis(c);
+            return;
+        }
+        endWord();
+        at++;
+        boolean hasMore = (c == '!' || c == '=') && at < text.length() && text.charAt(at) == '=';
+        if (hasMore) at++;
+        words.add(hasMore ? c + "=" : String.valueOf(c));
+    }
+
+    private void opens() throws TxnParser.SyntaxException {
+        int before = words.size() + (inWord ? 1 : 0);
+        boolean isFirstOfIf = !words.isEmpty() && words.getFirst().equals("if");
+        boolean isAfterTarget = before == (isFirstOfIf ? 2 : 1);
+        if (isAfterTarget && open.contains(Parenthesis.AROUND_KEY)) throw unquoted();
+        if (isAfterTarget) open.push(Parenthesis.AROUND_KEY);
+        else open.push(inWord ? Parenthesis.PART_OF_WORD : Parenthesis.AROUND_MORE);
+    }
+
+    /**
+     * A parenthesis. Those of a word such as {@code job()} belong to it, and others are dropped.
+     */
+    private void parenthesis(char c) throws TxnParser.SyntaxException {
+        if (c == '(') opens();
+        if (open.isEmpty()) throw unquoted();
+        boolean isPart = (c == '(' ? open.peek() : open.pop()) == Parenthesis.PART_OF_WORD;
+        if (isPart) {
+            take(c);
+        } else {
+            endWord();
+            at++;
+        }
+    }
+
+    private TxnParser.SyntaxException unquoted() {
+        return new TxnParser.SyntaxException(
+                line, "put '...' around a key or value with such a ( or )");
+    }
+
+    private void single() throws TxnParser.SyntaxException {
+        int end = text.indexOf('\'', at + 1);
+        if (end < 0) throw new TxnParser.SyntaxException(line, "a ' is not closed");
+        isQuoted = true;
+        append(text.substring(at + 1, end));
+        at = end + 1;
+    }
+
+    private void append(String part) {
+        word.append(part);
+        line += (int) part.chars().filter(c -> c == '\n').count();
+        inWord = true;
+    }
+
+    private void quoted() throws TxnParser.SyntaxException {
+        int begun = line;
+        at++;
+        inWord = true;
+        isQuoted = true;
+        while (at < text.length() && text.charAt(at) != '"') {
+            char c = text.charAt(at++);
+            if (c == '\\') escaped();
+            else append(String.valueOf(c));
+        }
+        if (at == text.length()) throw new TxnParser.SyntaxException(begun, "a \" is not closed");
+        at++;
+    }
+
+    private void escaped() throws TxnParser.SyntaxException {
+        try {
+            Escapes.Read escape = Escapes.read(text, at);
+            word.append(escape.text());
+            at = escape.end();
+        } catch (Escapes.Unknown unknown) {
+            throw new TxnParser.SyntaxException(line, unknown.getMessage());
+        }
+    }
+
+    private void endWord() {
+        if (!inWord) return;
+        String ended = word.toString();
+        boolean wasQuoted = isQuoted;
+        word.setLength(0);
+        inWord = false;
+        isQuoted = false;
+        boolean beginsList = !wasQuoted && (ended.equals("then") || ended.equals("else"));
+        if (beginsList) {
+            endStatement();
+            inCompares = false;
+        }
+        if (!wasQuoted && words.isEmpty() && ended.equals("if")) inCompares = true;
+        words.add(ended);
+    }
+
+    private void endStatement() {
+        endWord();
+        open.clear();
+        if (words.isEmpty()) return;
+        statements.add(new Statement(line, List.copyOf(words)));
+        words = new ArrayList<>();
+    }
+}

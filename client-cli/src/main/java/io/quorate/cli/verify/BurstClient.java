@@ -1,0 +1,160 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Pipeline;
+import io.quorate.client.Txn;
+import io.quorate.client.core.Reason;
+import io.quorate.verify.Condition;
+import io.quorate.verify.Invocation;
+import io.quorate.verify.Level;
+import io.quorate.verify.Outcome;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Sends several operations of one client without waiting for responses between them. Owned by one
+ * thread.
+ */
+final class BurstClient {
+
+    /** Each client's pipelines have one key below this. */
+    static final String PIPELINED = "pipelined/";
+
+    /** Each key below this is written once, so no later write hides its loss. */
+    static final String ONCE = "once/";
+
+    /** The operations of a burst. The linearizability search may try every subset of them. */
+    static final int SIZE = 8;
+
+    private record Sent(int id, Invocation invocation, CompletableFuture<Outcome> response) {}
+
+    private final int firstNumber;
+    private final KvClient client;
+    private final OperationExecutor executor;
+    private final WorkloadRecorder recorder;
+    private final Load load;
+    private final List<Sent> sent = new ArrayList<>();
+    private Optional<KvClient> registered = Optional.empty();
+    private long written;
+
+    /**
+     * @param firstNumber the first of {@link #SIZE} numbers of clients: in a history, a client has
+     *     one operation at a time
+     */
+    BurstClient(
+            int firstNumber,
+            KvClient client,
+            OperationExecutor executor,
+            WorkloadRecorder recorder,
+            Load load) {
+        this.firstNumber = firstNumber;
+        this.client = client;
+        this.executor = executor;
+        this.recorder = recorder;
+        this.load = load;
+    }
+
+    /** Puts and gets one key through a pipeline. */
+    void pipeline() {
+        pipeline(client);
+    }
+
+    /** The same as a registered client, which sends its writes again if the stream breaks. */
+    void pipelineExactlyOnce() {
+        registered().ifPresent(this::pipeline);
+    }
+
+    /** Creates keys as a registered client. A write that is done twice finds its own key. */
+    void createExactlyOnce() {
+        registered().ifPresent(this::create);
+    }
+
+    private Optional<KvClient> registered() {
+        try {
+            if (registered.isEmpty()) registered = Optional.of(client.exactlyOnce());
+            return registered;
+        } catch (KvException triedAgainLater) {
+            return Optional.empty();
+        }
+    }
+
+    private void pipeline(KvClient sender) {
+        String key = PIPELINED + firstNumber;
+        try (Pipeline pipeline = sender.pipeline()) {
+            for (int i = 1; i <= SIZE; i++) {
+                if (i % 4 == 0) {
+                    var get = new Invocation.Get(key, Level.LINEARIZABLE);
+                    send(get, () -> pipeline.get(executor.key(key)).thenApply(executor::found));
+                } else {
+                    var put = new Invocation.Put(key, unique());
+                    send(put, () -> put(pipeline, executor.write(key, put.value())));
+                }
+            }
+            awaitAll();
+        }
+    }
+
+    private CompletableFuture<Outcome> put(Pipeline pipeline, Txn.Put put) {
+        if (isLarge())
+            return pipeline.txn(sized(Txn.when().then(put))).thenApply(OperationExecutor::stored);
+        return pipeline.put(put.key(), put.value(), put.lease())
+                .thenApply(OperationExecutor::stored);
+    }
+
+    private void create(KvClient sender) {
+        for (int i = 0; i < SIZE; i++) {
+            String value = unique();
+            var create = new Invocation.PutIf(ONCE + value, new Condition.IsAbsent(), value);
+            send(
+                    create,
+                    () ->
+                            sender.txnAsync(sized(executor.txn(create)))
+                                    .thenApply(OperationExecutor::stored));
+        }
+        awaitAll();
+    }
+
+    /**
+     * An overloaded leader has no capacity for a large write, but it has for the small one that
+     * follows.
+     */
+    private boolean isLarge() {
+        return load == Load.OVERLOAD && written % 2 == 1;
+    }
+
+    private Txn sized(Txn txn) {
+        return isLarge() ? OverloadGenerator.padded(txn, executor) : txn;
+    }
+
+    private String unique() {
+        return "c" + firstNumber + "-" + ++written;
+    }
+
+    private void send(Invocation invocation, Supplier<CompletableFuture<Outcome>> call) {
+        int id = recorder.begin(firstNumber + sent.size(), invocation);
+        try {
+            sent.add(new Sent(id, invocation, call.get()));
+        } catch (KvException notSent) {
+            recorder.end(id, OperationExecutor.outcome(invocation, notSent));
+        }
+    }
+
+    private void awaitAll() {
+        for (Sent each : sent) {
+            try {
+                recorder.end(each.id(), each.response().join());
+            } catch (CompletionException failed) {
+                if (!(failed.getCause() instanceof KvException why)) throw failed;
+                if (why.reason() == Reason.CLIENT_UNKNOWN) registered = Optional.empty();
+                recorder.end(each.id(), OperationExecutor.outcome(each.invocation(), why));
+            }
+        }
+        sent.clear();
+    }
+}

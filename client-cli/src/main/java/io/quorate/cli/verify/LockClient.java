@@ -1,0 +1,58 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.HeldLock;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.verify.Invocation;
+import io.quorate.verify.order.FenceOrder;
+
+import java.time.Duration;
+
+/**
+ * Takes the lock of a run and writes behind its fence: while it holds the lock, and once more
+ * afterwards, as a holder does that was paused.
+ *
+ * @param number of the client in the history
+ */
+record LockClient(
+        int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {
+
+    /** The name of the lock. */
+    static final String LOCK = "lock";
+
+    /** The key that the lock protects is below this. */
+    static final String FENCED = "fenced/";
+
+    /** Short, so that locks also expire when members fail. */
+    private static final Duration TTL = Duration.ofSeconds(2);
+
+    private static final Duration LOCK_WAIT = Duration.ofMillis(100);
+
+    /** Does nothing if the lock is not free soon. */
+    void lockAndWrite() {
+        try {
+            client.locks()
+                    .withTtl(TTL)
+                    .tryLock(executor.key(LOCK), LOCK_WAIT)
+                    .ifPresent(this::write);
+        } catch (KvException noTurn) {
+            // Only the writes have outcomes for the history, and they throw nothing.
+        }
+    }
+
+    private void write(HeldLock lock) {
+        long fence = lock.fence().createRevision();
+        try (lock) {
+            put(lock, FenceOrder.whileHeld(fence, 1));
+            put(lock, FenceOrder.whileHeld(fence, 2));
+        }
+        // The release may have failed. The fence is stale only when its key is gone.
+        if (client.get(lock.fence().key()).kv().isEmpty()) put(lock, FenceOrder.afterEnd(fence));
+    }
+
+    private void put(HeldLock lock, String value) {
+        var put = new Invocation.Put(FENCED + 0, value);
+        int id = recorder.begin(number, put);
+        recorder.end(id, executor.execute(lock.fenced(), put));
+    }
+}

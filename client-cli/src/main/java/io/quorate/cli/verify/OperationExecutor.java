@@ -1,0 +1,178 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Compare;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.GetResult;
+import io.quorate.client.Header;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.KvException;
+import io.quorate.client.PutResult;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.RangeResult;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.verify.Condition;
+import io.quorate.verify.Invocation;
+import io.quorate.verify.Outcome;
+import io.quorate.verify.Response;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Sends operations to a cluster and returns their outcomes. All keys have one prefix and one lease.
+ * When the lease ends, the cluster deletes them and refuses late writes. Thread-safe.
+ */
+final class OperationExecutor {
+
+    private final String prefix;
+    private final long lease;
+    private final ListTransactions lists;
+    private final Map<String, LongAdder> readsByNode = new ConcurrentSkipListMap<>();
+
+    /**
+     * @param prefix of every key; the history has the rest of the key
+     * @param lease that every key is attached to
+     */
+    OperationExecutor(String prefix, long lease) {
+        this.prefix = prefix;
+        this.lease = lease;
+        this.lists = new ListTransactions(this::key, lease);
+    }
+
+    /** How many reads each member answered. */
+    Map<String, Long> readsByNode() {
+        Map<String, Long> reads = new LinkedHashMap<>();
+        readsByNode.forEach((node, count) -> reads.put(node, count.sum()));
+        return reads;
+    }
+
+    /** Does an operation once. A failure is an outcome too. */
+    Outcome execute(Kv kv, Invocation invocation) {
+        try {
+            return switch (invocation) {
+                case Invocation.Get get -> found(kv.get(key(get.key())));
+                case Invocation.Put put -> put(kv, put);
+                case Invocation.Delete delete -> delete(kv, delete);
+                case Invocation.PutIf putIf -> stored(kv.txn(txn(putIf)));
+                case Invocation.Range range -> range(kv, range);
+                case Invocation.ReadList read -> readList(kv, read);
+                case Invocation.Append append -> append(kv, append);
+                case Invocation.Transaction transaction -> transaction(kv, transaction);
+                case Invocation.Add _, Invocation.ReadCounter _ ->
+                        throw new IllegalArgumentException("no counters are drawn");
+            };
+        } catch (KvException why) {
+            return outcome(invocation, why);
+        }
+    }
+
+    /** An operation that was done but whose response is lost counts as unknown. */
+    static Outcome outcome(Invocation invocation, KvException why) {
+        return switch (why.outcome()) {
+            case NOT_DONE -> new Outcome.Fail();
+            case DONE, UNKNOWN -> invocation.isRead() ? new Outcome.Fail() : new Outcome.Unknown();
+        };
+    }
+
+    Bytes key(String name) {
+        return Bytes.utf8(prefix + name);
+    }
+
+    /** What is not UTF-8 was never stored by a run. So the checkers must see it. */
+    static String text(Bytes bytes) {
+        return bytes.text().orElseGet(() -> "bytes-" + bytes.toString().replace(' ', '-'));
+    }
+
+    private static Outcome ok(Response response, Header header) {
+        return new Outcome.Ok(response, header.revision());
+    }
+
+    private Outcome read(Response response, Header header) {
+        readsByNode.computeIfAbsent(header.node(), _ -> new LongAdder()).increment();
+        return ok(response, header);
+    }
+
+    Outcome found(GetResult result) {
+        Response response =
+                result.kv()
+                        .<Response>map(
+                                found ->
+                                        new Response.Found(
+                                                text(found.value()), found.modRevision()))
+                        .orElseGet(Response.Absent::new);
+        return read(response, result.header());
+    }
+
+    private Outcome put(Kv kv, Invocation.Put put) {
+        return stored(kv.put(key(put.key()), Bytes.utf8(put.value()), lease));
+    }
+
+    static Outcome stored(PutResult result) {
+        return ok(new Response.Stored(), result.header());
+    }
+
+    static Outcome stored(TxnResult result) {
+        Response response = result.succeeded() ? new Response.Stored() : new Response.NotStored();
+        return ok(response, result.header());
+    }
+
+    private Outcome delete(Kv kv, Invocation.Delete delete) {
+        DeleteResult result = kv.delete(key(delete.key()));
+        Response response = result.deleted() ? new Response.Deleted() : new Response.Absent();
+        return ok(response, result.header());
+    }
+
+    Txn txn(Invocation.PutIf putIf) {
+        Bytes key = key(putIf.key());
+        Compare compare =
+                switch (putIf.condition()) {
+                    case Condition.IsAbsent _ -> Compare.absent(key);
+                    case Condition.HasRevision(long revision) ->
+                            Compare.unchangedSince(key, revision);
+                    case Condition.HasValue(String value) -> Compare.holds(key, Bytes.utf8(value));
+                };
+        return Txn.when(compare).then(write(putIf.key(), putIf.value()));
+    }
+
+    Txn.Put write(String name, String value) {
+        return Txn.put(key(name), Bytes.utf8(value), lease);
+    }
+
+    private Outcome range(Kv kv, Invocation.Range range) {
+        RangeResult result = kv.range(RangeQuery.between(key(range.start()), key(range.end())));
+        List<Response.Pair> pairs = new ArrayList<>();
+        for (KeyValue found : result.kvs()) {
+            String whole = text(found.key());
+            String name = whole.startsWith(prefix) ? whole.substring(prefix.length()) : whole;
+            pairs.add(new Response.Pair(name, text(found.value()), found.modRevision()));
+        }
+        return read(new Response.Pairs(pairs), result.header());
+    }
+
+    private Outcome readList(Kv kv, Invocation.ReadList read) {
+        GetResult result = kv.get(key(read.key()));
+        return read(new Response.Elements(ListTransactions.elements(result.kv())), result.header());
+    }
+
+    private Outcome append(Kv kv, Invocation.Append append) {
+        return lists.execute(kv, List.of(append))
+                .<Outcome>map(done -> new Outcome.Ok(done.responses().getFirst(), done.revision()))
+                .orElseGet(Outcome.Fail::new);
+    }
+
+    private Outcome transaction(Kv kv, Invocation.Transaction transaction) {
+        return lists.execute(kv, transaction.steps())
+                .<Outcome>map(
+                        done ->
+                                new Outcome.Ok(
+                                        new Response.Each(done.responses()), done.revision()))
+                .orElseGet(Outcome.Fail::new);
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.Batching;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Txn;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Overloads a cluster with large writes that change nothing, so that it refuses requests and their
+ * clients must repeat them. It has connections of its own. One thread starts and closes it.
+ */
+final class OverloadGenerator implements AutoCloseable {
+
+    /** 72 MiB at once: over twice what a leader accepts before it has applied some of it. */
+    private static final int WRITERS = 96;
+
+    private static final Bytes PADDING = Bytes.wrap(new byte[768 << 10]);
+    private static final int CONNECTIONS = 8;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final List<KvClient> clients = new ArrayList<>();
+    private volatile boolean isOver;
+
+    /** Begins to write. */
+    void start(List<String> addresses, RequestOptions options, OperationExecutor store) {
+        var builder =
+                KvClient.builder().endpoints(addresses).options(options).batching(Batching.NEVER);
+        for (int i = 0; i < CONNECTIONS; i++) clients.add(builder.build());
+        Txn nothing = padded(Txn.when(), store);
+        for (int i = 0; i < WRITERS; i++) {
+            KvClient client = clients.get(i % CONNECTIONS);
+            Thread.ofVirtual().start(() -> write(client, nothing));
+        }
+    }
+
+    /** A large transaction with the same effect: the padding is in a branch that is never taken. */
+    static Txn padded(Txn txn, OperationExecutor store) {
+        List<Txn.Operation> success = new ArrayList<>(txn.success());
+        success.add(new Txn.Nested(Txn.when().otherwise(Txn.put(store.key("padding"), PADDING))));
+        return new Txn(txn.compares(), success, txn.failure());
+    }
+
+    private void write(KvClient client, Txn nothing) {
+        while (!isOver) {
+            try {
+                client.txn(nothing);
+            } catch (KvException expected) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+        clients.forEach(KvClient::close);
+    }
+}

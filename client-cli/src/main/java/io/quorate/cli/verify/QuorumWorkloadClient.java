@@ -1,0 +1,142 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.DoneException;
+import io.quorate.client.Header;
+import io.quorate.client.KeyContext;
+import io.quorate.client.Kv;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.Session;
+import io.quorate.client.Siblings;
+import io.quorate.client.Token;
+import io.quorate.client.core.Reason;
+import io.quorate.verify.causal.Access;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+
+/** One client of a {@link QuorumWorkloadRun}. Each of its requests has a random member, R and W. */
+final class QuorumWorkloadClient {
+
+    private final int number;
+    private final int session;
+    private final int copies;
+    private final MemberClients members;
+    private final RandomGenerator random;
+    private final Consumer<Access> history;
+    private Token token = Token.NONE;
+    private long puts;
+
+    /**
+     * @param number from 1. Every other client has a session
+     */
+    QuorumWorkloadClient(
+            int number,
+            int copies,
+            MemberClients members,
+            RandomGenerator random,
+            Consumer<Access> history) {
+        this.number = number;
+        this.session = number % 2 == 1 ? number : 0;
+        this.copies = copies;
+        this.members = members;
+        this.random = random;
+        this.history = history;
+    }
+
+    /** Some values of a key, and the context that replaces them. */
+    private record Known(String key, List<String> values, KeyContext context) {}
+
+    /**
+     * Reads a key, writes it, or both.
+     *
+     * @throws KvException if a request failed
+     */
+    void work(String key) {
+        switch (random.nextInt(10)) {
+            case 0 -> put(new Known(key, List.of(), KeyContext.NONE));
+            case 1 -> delete(get(key));
+            case 2 -> put(put(get(key)));
+            case 3, 4, 5 -> put(get(key));
+            default -> get(key);
+        }
+    }
+
+    private Known get(String key) {
+        int r = 1 + random.nextInt(copies);
+        long begun = System.nanoTime();
+        Siblings found = send(r, store -> store.siblings(Bytes.utf8(key)), Siblings::header);
+        List<String> values = found.values().stream().map(QuorumWorkloadClient::text).toList();
+        history.accept(
+                new Access(Access.Kind.GET, key, session, r, begun, System.nanoTime(), "", values));
+        return new Known(key, values, found.context());
+    }
+
+    static String text(Bytes bytes) {
+        return bytes.text().orElseGet(bytes::toString);
+    }
+
+    private Known put(Known old) {
+        String value = number + "-" + ++puts;
+        Bytes key = Bytes.utf8(old.key());
+        Header done =
+                write(
+                        Access.Kind.PUT,
+                        old,
+                        value,
+                        store -> store.put(key, Bytes.utf8(value), old.context()).header());
+        return new Known(old.key(), List.of(value), done.context());
+    }
+
+    private void delete(Known old) {
+        Bytes key = Bytes.utf8(old.key());
+        write(Access.Kind.DELETE, old, "", store -> store.delete(key, old.context()).header());
+    }
+
+    private Header write(Access.Kind kind, Known old, String value, Function<Kv, Header> call) {
+        int w = 1 + random.nextInt(copies);
+        long begun = System.nanoTime();
+        IntFunction<Access> storedBy =
+                replicas ->
+                        new Access(
+                                kind,
+                                old.key(),
+                                session,
+                                replicas,
+                                begun,
+                                System.nanoTime(),
+                                value,
+                                old.values());
+        try {
+            Header done = send(w, call, Function.identity());
+            history.accept(storedBy.apply(w));
+            return done;
+        } catch (OutcomeUnknownException | DoneException unsure) {
+            history.accept(storedBy.apply(0));
+            throw unsure;
+        }
+    }
+
+    private <T> T send(int replicas, Function<Kv, T> call, Function<T, Header> header) {
+        MemberClients.Member member =
+                members.pick(random.nextInt(members.size()), System.nanoTime());
+        KvClient asked = member.client();
+        KvClient client = QuorumWorkloadRun.withQuorum(replicas, asked);
+        Session continued = client.session(token);
+        try {
+            T response = call.apply(session == 0 ? client : continued);
+            member.onResponse(asked, header.apply(response).node());
+            return response;
+        } catch (KvException why) {
+            if (why.reason() == Reason.UNREACHABLE) member.failed(System.nanoTime());
+            throw why;
+        } finally {
+            token = continued.token();
+        }
+    }
+}

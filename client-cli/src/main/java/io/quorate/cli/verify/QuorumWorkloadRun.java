@@ -1,0 +1,226 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.DoneException;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.core.Reason;
+import io.quorate.verify.Anomaly;
+import io.quorate.verify.Verdict;
+import io.quorate.verify.causal.Access;
+import io.quorate.verify.causal.CausalCheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/** Lets clients work on a new quorum keyspace for a while, checks their history, and deletes it. */
+public final class QuorumWorkloadRun {
+
+    /** After so many operations a key gives way to a new one, which bounds the checker's work. */
+    private static final int OPERATIONS_PER_KEY = 100;
+
+    /** How long the replicas may take to agree when the clients have ended. */
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The pause after a failure, and between two comparisons of the replicas. */
+    private static final long PAUSE_NANOS = 100_000_000;
+
+    private final KvClient client;
+    private final String keyspace;
+    private final WorkloadRun.Settings settings;
+    private final List<Access> history = Collections.synchronizedList(new ArrayList<>());
+    private final AtomicLong failures = new AtomicLong();
+    private Optional<KvException> leftBehind = Optional.empty();
+    private volatile boolean isStopped;
+
+    /**
+     * @param keyspace a name that is free
+     */
+    public QuorumWorkloadRun(KvClient client, String keyspace, WorkloadRun.Settings settings) {
+        this.client = client.keyspace(keyspace);
+        this.keyspace = keyspace;
+        this.settings = settings;
+    }
+
+    /** Ends the run early. May be called from any thread. */
+    public void stop() {
+        isStopped = true;
+    }
+
+    /** How many operations are recorded. May be called from any thread. */
+    public long soFar() {
+        return history.size();
+    }
+
+    /** How many operations were not done, or have an unknown outcome. */
+    public long failures() {
+        return failures.get();
+    }
+
+    /** Why the keyspace could not be deleted; empty if it was. */
+    public Optional<KvException> leftBehind() {
+        return leftBehind;
+    }
+
+    /**
+     * Returns a finding for each promise.
+     *
+     * @throws KvException if the run could not begin
+     */
+    public List<Finding> run() {
+        int copies = create().ring().orElseThrow().copies();
+        try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
+            load(members, copies);
+            return check(members, copies);
+        } finally {
+            delete();
+        }
+    }
+
+    private Keyspace create() {
+        try {
+            return client.keyspaces()
+                    .createQuorum(keyspace, KeyspaceLimits.NONE, QuorumSettings.DEFAULT)
+                    .keyspace();
+        } catch (OutcomeUnknownException | DoneException mayExist) {
+            delete();
+            throw mayExist;
+        }
+    }
+
+    private void delete() {
+        try {
+            client.keyspaces().delete(keyspace);
+        } catch (KvException why) {
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind = Optional.of(why);
+        }
+    }
+
+    private void load(MemberClients members, int copies) {
+        long end = System.nanoTime() + settings.time().toNanos();
+        var seeds = new SplittableRandom(settings.seed());
+        List<CompletableFuture<Void>> clients = new ArrayList<>();
+        for (int number = 1; number <= settings.clients(); number++) {
+            RandomGenerator random = seeds.split();
+            var caller = new QuorumWorkloadClient(number, copies, members, random, history::add);
+            clients.add(
+                    CompletableFuture.runAsync(
+                            () -> work(caller, random, end), Thread::startVirtualThread));
+        }
+        clients.forEach(CompletableFuture::join);
+    }
+
+    private void work(QuorumWorkloadClient caller, RandomGenerator random, long end) {
+        while (!isStopped && System.nanoTime() - end < 0 && soFar() < settings.operationsMax()) {
+            try {
+                caller.work("k" + (soFar() / OPERATIONS_PER_KEY + random.nextInt(settings.keys())));
+            } catch (KvException failed) {
+                failures.incrementAndGet();
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private List<Finding> check(MemberClients members, int copies) {
+        boolean hasWritten =
+                history.stream()
+                        .anyMatch(each -> each.kind() == Access.Kind.PUT && each.replicas() > 0);
+        // The last read repairs, so the replicas have to agree before it.
+        Verdict agreement = agreement(members);
+        int answered = readLast(copies);
+        if (answered < copies && !agreement.holds()) {
+            agreement = new Verdict.Undecided("not all replicas reach each other");
+        }
+        List<Finding> findings = new ArrayList<>();
+        CausalCheck.of(history, copies)
+                .forEach(
+                        (promise, verdict) ->
+                                findings.add(new Finding(promise.toString(), verdict)));
+        findings.add(new Finding("replicas agree", agreement));
+        if (!hasWritten) findings.replaceAll(each -> each.weakened("no write was acknowledged"));
+        if (2 * answered <= copies) {
+            findings.replaceAll(each -> each.weakened("no majority answered the last read"));
+        }
+        return findings;
+    }
+
+    /** Compares what the members show with R=1. Those that do not answer are left out. */
+    static Verdict agreement(MemberClients members) {
+        long end = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
+        while (true) {
+            var shown =
+                    IntStream.range(0, members.size())
+                            .mapToObj(members::forLastReads)
+                            .flatMap(member -> all(atItsEndpoint(member)).stream())
+                            .toList();
+            if (Set.copyOf(shown).size() == 1) return new Verdict.Holds(shown.size());
+            if (shown.isEmpty()) return new Verdict.Undecided("no member answered");
+            if (System.nanoTime() - end > 0) break;
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        String why =
+                "they show other values "
+                        + CONVERGENCE_TIMEOUT.toSeconds()
+                        + " s after the last write";
+        return new Verdict.Violated(List.of(new Anomaly("replicas differ", why, List.of())));
+    }
+
+    /** An eventual read has R=1. Unlike others, it does not go to the member that wrote last. */
+    private static KvClient atItsEndpoint(KvClient member) {
+        return member.with(member.options().withConsistency(Consistency.EVENTUAL));
+    }
+
+    /** Reads all keys, which shows lost writes. Returns the highest R that worked, or 0. */
+    private int readLast(int copies) {
+        long begun = System.nanoTime();
+        for (int r = copies; r > 0; r--) {
+            Optional<Map<String, List<String>>> shown = all(withQuorum(r, client));
+            if (shown.isEmpty()) continue;
+            for (String key : history.stream().map(Access::key).distinct().toList()) {
+                List<String> values = shown.get().getOrDefault(key, List.of());
+                history.add(
+                        new Access(
+                                Access.Kind.GET, key, 0, r, begun, System.nanoTime(), "", values));
+            }
+            return r;
+        }
+        return 0;
+    }
+
+    private static Optional<Map<String, List<String>>> all(KvClient from) {
+        try {
+            Map<String, List<String>> values = new HashMap<>();
+            for (KeyValue kv : from.range(RangeQuery.prefix(Bytes.EMPTY)).kvs()) {
+                values.computeIfAbsent(QuorumWorkloadClient.text(kv.key()), _ -> new ArrayList<>())
+                        .add(QuorumWorkloadClient.text(kv.value()));
+            }
+            return Optional.of(values);
+        } catch (KvException unanswered) {
+            return Optional.empty();
+        }
+    }
+
+    static KvClient withQuorum(int replicas, KvClient client) {
+        return client.with(client.options().withQuorum(QuorumOptions.of(replicas, replicas)));
+    }
+}

@@ -1,0 +1,373 @@
+package io.quorate.cli.verify;
+
+import io.quorate.cli.base.Futures;
+import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.KeyspacesOption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.status.ClusterView;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Transport;
+import io.quorate.verify.History;
+import io.quorate.verify.HistoryText;
+import io.quorate.verify.WholeLines;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+
+@Command(
+        name = "verify",
+        customSynopsis = {
+            "kvctl verify [OPTIONS] [--seconds S] [--model MODEL]",
+            "       kvctl verify --check FILE [--model MODEL]"
+        },
+        description = "Tests whether the cluster keeps its guarantees.",
+        footer = {
+            "",
+            "Clients get, put, delete, compare and append at the same time, on every member. They",
+            "also use pipelines, exactly-once writes and a lock. kvctl records all answers, and",
+            "then looks for those that a correct cluster cannot give. The clients use only keys",
+            "under verify/, and kvctl deletes these keys at the end. You can kill members and take",
+            "their disks away meanwhile.",
+            "",
+            "A long test has rounds of 400,000 operations, or fewer with many keys. The report",
+            "and --history show the last round: the first one that does not pass ends the test.",
+            "",
+            "With --keyspaces, each keyspace has its own clients, keys and report, and its record",
+            "is saved as FILE.NAME.",
+            "",
+            "Each checker looks at other properties:",
+            "  linearizability      each key: one order of all operations explains every answer",
+            "  order of revisions   all keys: the revisions are such an order and fit real time",
+            "  list-append cycles   transactions: no two of them each had to come before the other",
+            "  session guarantees   every session saw all that it had written and read",
+            "  order of pipelines   no operation overtook an earlier write of its pipeline",
+            "  fences of locks      no holder wrote after a later one, or after its lock had ended",
+            "",
+            "The model 'quorum' is no part of 'all'. It tests a new quorum keyspace verify-ID with",
+            "every R and W for one round, and deletes it. A lost disk may break its promises.",
+            "",
+            "Exit codes: 0 if all guarantees hold; 7 if one was broken, and kvctl then prints the",
+            "operations that show it; 8 if a checker could not decide; 3 if no request was",
+            "answered. Ctrl-C ends the test early, and kvctl checks what it has recorded.",
+            "",
+            "Examples:",
+            "  kvctl verify",
+            "  kvctl verify --seconds 60 --clients 16 --model sessions",
+            "  kvctl verify --history run.history      also save the record",
+            "  kvctl verify --check run.history        check it again"
+        })
+public final class VerifyCommand extends KeyspaceScopedCommand {
+
+    private static final int SECONDS_MAX = 24 * 3600;
+    private static final int CLIENTS_MAX = 1_000;
+    private static final int KEYS_MAX = 10_000;
+
+    /** Programs read the numbers of JSON exactly up to 2^53. */
+    private static final long SEEDS = 1L << 53;
+
+    /** How long the checkers may take after Ctrl-C, on top of the time for outstanding requests. */
+    static final Duration CHECK_TIMEOUT = Duration.ofSeconds(60);
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "10",
+            description = "How long the clients work. Default: ${DEFAULT-VALUE}")
+    private int seconds;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            defaultValue = "8",
+            description = "How many clients work at the same time. Default: ${DEFAULT-VALUE}")
+    private int clients;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "K",
+            defaultValue = "16",
+            description =
+                    "How many keys the clients share. With fewer keys, more requests meet on"
+                            + " one key. Default: ${DEFAULT-VALUE}")
+    private int keys;
+
+    @Option(
+            names = "--model",
+            paramLabel = "MODEL",
+            defaultValue = "all",
+            description = "What to check: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
+    private Model model;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "SEED",
+            description =
+                    "Repeat the choices of the run that printed this seed, as far as the"
+                            + " answers allow.")
+    private Optional<Long> seed;
+
+    @Option(
+            names = "--history",
+            paramLabel = "FILE",
+            description = "Save the record of all answers to FILE, which must not exist yet.")
+    private Optional<Path> history;
+
+    @Option(
+            names = "--check",
+            paramLabel = "FILE",
+            description = "Check a saved record. The cluster is not needed.")
+    private Optional<Path> check;
+
+    @Option(
+            names = "--overload",
+            description =
+                    "Also send more large writes than the cluster can take. This slows down or"
+                            + " fails the requests of all its other clients.")
+    private boolean overloads;
+
+    @Mixin private KeyspacesOption keyspaces;
+
+    @Override
+    protected Transport transport() {
+        return Transport.EPOLL;
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        checkRange("--seconds", seconds, SECONDS_MAX);
+        checkRange("--clients", clients, CLIENTS_MAX);
+        checkRange("--keys", keys, KEYS_MAX);
+        if (model == Model.QUORUM) {
+            rejectOptions(
+                    "with '--model quorum'", "--check", "--history", "--overload", "--keyspaces");
+            if (isGiven("--keyspace"))
+                throw usageError("'--model quorum' makes a keyspace of its own");
+        }
+        if (check.isPresent()) {
+            if (history.isPresent()) throw usageError("give either --history or --check");
+            rejectOptions(
+                    "with --check",
+                    "--seconds",
+                    "--clients",
+                    "--keys",
+                    "--seed",
+                    "--overload",
+                    "--keyspaces");
+            return checkFile(check.get(), streams);
+        }
+        List<String> names = keyspaces.of(this);
+        if (overloads && names.size() > 1) throw usageError("--overload takes one keyspace");
+        if (keyspaces.areNamed()) names.forEach(client.keyspaces()::describe);
+        if (history.isPresent()) {
+            for (String name : names) createFile(historyOf(name));
+        }
+        return runWorkload(client, names, streams);
+    }
+
+    private Path historyOf(String keyspace) {
+        Path file = history.orElseThrow();
+        return keyspaces.areNamed() ? Path.of(file + "." + keyspace) : file;
+    }
+
+    private void checkRange(String option, int value, int max) {
+        if (value >= 1 && value <= max) return;
+        throw usageError(option + " must be 1 to " + max + ", not " + value);
+    }
+
+    private int runWorkload(KvClient client, List<String> names, Streams streams)
+            throws IOException {
+        var random = new SplittableRandom();
+        String prefix = "verify/" + HexFormat.of().toHexDigits(random.nextLong()) + "/";
+        var settings =
+                new WorkloadRun.Settings(
+                        ClusterView.addresses(client, globals().endpoints()),
+                        prefix,
+                        clients,
+                        keys,
+                        Duration.ofSeconds(seconds),
+                        model,
+                        seed.orElseGet(() -> random.nextLong(SEEDS)),
+                        overloads ? Load.OVERLOAD : Load.NORMAL,
+                        WorkloadRun.OPERATIONS_MAX / names.size());
+        if (model == Model.QUORUM) return QuorumVerification.run(this, client, settings, streams);
+        var rounds = new ParallelRounds(names.stream().map(client::keyspace).toList(), settings);
+        interruption().onInterrupt(rounds::stop, globals().timeout().plus(CHECK_TIMEOUT));
+        List<CompletableFuture<WorkloadRounds.Last>> last;
+        try (var _ = ProgressLine.show(streams, "verify", rounds::soFar)) {
+            last = rounds.run();
+        }
+        int code = ExitCode.DONE;
+        for (int i = 0; i < names.size(); i++) {
+            if (last.get(i).isCompletedExceptionally()) continue;
+            if (i > 0 && !wantsJson()) streams.line("");
+            int its = conclude(names.get(i), settings, last.get(i).join(), streams);
+            if (code == ExitCode.DONE || its == ExitCode.VIOLATED) code = its;
+        }
+        for (String address : rounds.unread()) {
+            streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
+        }
+        // A broken guarantee matters more than a round that could not begin.
+        if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
+        return code;
+    }
+
+    /** Reports on one keyspace, and returns its exit code. */
+    private int conclude(
+            String keyspace,
+            WorkloadRun.Settings settings,
+            WorkloadRounds.Last last,
+            Streams streams)
+            throws IOException {
+        WorkloadRun run = last.run();
+        History seen = last.seen();
+        run.leftBehind().ifPresent(why -> reportLeftBehind(settings.prefix(), why, streams));
+        boolean isLost = history.isPresent() && !saveHistory(keyspace, seen, streams);
+        var source = new VerifyReport.Source.Recorded(settings, last);
+        Optional<String> named = Optional.of(keyspace).filter(_ -> keyspaces.areNamed());
+        int code = report(named, source, seen, last.findings(), run.whyInconclusive(seen), streams);
+        if (code != ExitCode.DONE && history.isEmpty()) saveHistory(keyspace, seen, streams);
+        return isLost && code == ExitCode.DONE ? ExitCode.BROKEN_STREAM : code;
+    }
+
+    private static void reportLeftBehind(String prefix, KvException why, Streams streams) {
+        streams.err()
+                .println(
+                        "kvctl verify: the keys under "
+                                + prefix
+                                + " could not be deleted ("
+                                + why.getMessage()
+                                + "); the cluster deletes them within "
+                                + WorkloadRun.LEFT_BEHIND.toMinutes()
+                                + " minutes.");
+    }
+
+    private int checkFile(Path file, Streams streams) throws IOException {
+        History seen = readHistory(file, streams);
+        List<Finding> findings;
+        try {
+            findings = Finding.of(seen, model);
+        } catch (IllegalArgumentException unfit) {
+            throw usageError("the history cannot be checked: " + unfit.getMessage());
+        }
+        var source = new VerifyReport.Source.Saved(file);
+        return report(
+                Optional.empty(),
+                source,
+                seen,
+                findings,
+                WorkloadRun.whyInconclusiveOf(seen),
+                streams);
+    }
+
+    private int report(
+            Optional<String> keyspace,
+            VerifyReport.Source source,
+            History seen,
+            List<Finding> found,
+            Optional<String> weakness,
+            Streams streams)
+            throws IOException {
+        if (seen.operations().stream().noneMatch(operation -> operation.isOk())) {
+            streams.err()
+                    .println(
+                            "kvctl verify: no request was answered, so there is nothing to check.");
+            return ExitCode.UNREACHABLE;
+        }
+        List<Finding> findings =
+                found.stream().map(each -> weakness.map(each::weakened).orElse(each)).toList();
+        var report = new VerifyReport(keyspace, source, seen, model, findings);
+        if (wantsJson()) streams.line(report.json());
+        else report.print(streams);
+        return report.verdicts().exitCode();
+    }
+
+    private History readHistory(Path file, Streams streams) throws IOException {
+        FileErrors.checkIsNoDirectory(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            var lines = new WholeLines(in);
+            var text = new InputStreamReader(lines, StandardCharsets.UTF_8.newDecoder());
+            History seen = HistoryText.read(new BufferedReader(text));
+            lines.leftOut().ifPresent(line -> reportCutLine(line, streams));
+            return seen;
+        } catch (NoSuchFileException gone) {
+            throw usageError("there is no file " + file);
+        } catch (IllegalArgumentException mangled) {
+            throw usageError(file + " is not a history: " + mangled.getMessage());
+        } catch (UncheckedIOException unreadable) {
+            if (!(unreadable.getCause() instanceof CharacterCodingException)) {
+                throw unreadable.getCause();
+            }
+            throw usageError(file + " is not a history: it is not text");
+        }
+    }
+
+    private static void reportCutLine(int line, Streams streams) {
+        String why = "it has no line end, so it may be cut. If it is whole, add one.";
+        streams.err().println("kvctl verify: line " + line + " is not checked: " + why);
+    }
+
+    /** Creates the file before the work begins, so that a wrong path fails at once. */
+    private void createFile(Path file) throws IOException {
+        try {
+            Files.createFile(file);
+        } catch (FileAlreadyExistsException there) {
+            throw usageError("the file " + file + " exists already");
+        } catch (NoSuchFileException nowhere) {
+            throw usageError("there is no directory for " + file);
+        }
+    }
+
+    private static void write(History seen, Path file) throws IOException {
+        try (Writer out = Files.newBufferedWriter(file, StandardOpenOption.WRITE)) {
+            HistoryText.write(seen, out);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    /**
+     * Saves the history, and returns whether that worked. A failed run saves it even without {@code
+     * --history}, because the next run may not find the same fault. If it cannot be saved, the
+     * verdict stays.
+     */
+    private boolean saveHistory(String keyspace, History seen, Streams streams) {
+        String record = "kvctl verify: the record of all answers ";
+        try {
+            Path file =
+                    history.isPresent()
+                            ? historyOf(keyspace)
+                            : Files.createTempFile("kvctl-verify-", ".history");
+            write(seen, file);
+            if (history.isEmpty()) streams.err().println(record + "is saved in " + file + ".");
+            return true;
+        } catch (IOException notSaved) {
+            streams.err().println(record + "is lost: " + FileErrors.message(notSaved) + ".");
+            return false;
+        }
+    }
+}

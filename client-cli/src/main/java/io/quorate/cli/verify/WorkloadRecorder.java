@@ -1,0 +1,53 @@
+package io.quorate.cli.verify;
+
+import io.quorate.verify.History;
+import io.quorate.verify.HistoryRecorder;
+import io.quorate.verify.Invocation;
+import io.quorate.verify.Outcome;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Records the history of a run, with the times since its start. Thread-safe. */
+final class WorkloadRecorder {
+
+    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final long startNanos = System.nanoTime();
+    private final AtomicLong size = new AtomicLong();
+    private final AtomicLong ranges = new AtomicLong();
+
+    /** Records that a client begins an operation outside any session, and returns its id. */
+    int begin(int client, Invocation invocation) {
+        return begin(client, 0, 0, invocation);
+    }
+
+    /** Records that a client begins an operation, and returns its id. */
+    int begin(int client, long session, long sequence, Invocation invocation) {
+        size.incrementAndGet();
+        if (invocation instanceof Invocation.Range) ranges.incrementAndGet();
+        return recorder.invoked(sinceStart(), client, session, sequence, invocation);
+    }
+
+    /** Records an outcome, and returns it. */
+    Outcome end(int id, Outcome outcome) {
+        recorder.completed(sinceStart(), id, outcome);
+        return outcome;
+    }
+
+    /** How many operations have begun. */
+    long size() {
+        return size.get();
+    }
+
+    /** How many of them are ranges. */
+    long ranges() {
+        return ranges.get();
+    }
+
+    History history() {
+        return recorder.history();
+    }
+
+    private long sinceStart() {
+        return System.nanoTime() - startNanos;
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.testkit;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Waits for members, and shows their logs if it was in vain. */
+final class MemberWaiter {
+
+    /** Far more than a start takes, even on a busy machine. */
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final int PAGE_MILLIS = 2_000;
+    private static final int LOG_LINES_SHOWN = 40;
+
+    private MemberWaiter() {}
+
+    /** Waits until each of these members answers on a page that all is well. */
+    static void awaitPage(String path, List<Node> nodes) {
+        var all = Optional.of(nodes);
+        await(path, nodes, () -> all.filter(its -> its.stream().allMatch(n -> hasPage(n, path))));
+    }
+
+    /**
+     * Waits for an answer while these members live.
+     *
+     * @param wanted the name of what is waited for
+     */
+    static <T> T await(String wanted, List<Node> nodes, Supplier<Optional<T>> ask) {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        while (true) {
+            Optional<T> response = ask.get();
+            if (response.isPresent()) return response.get();
+            if (!nodes.stream().allMatch(Node::isAlive)) throw failure("a member has ended", nodes);
+            if (System.nanoTime() - end > 0) throw failure("no " + wanted + " in time", nodes);
+            if (Thread.currentThread().isInterrupted()) throw failure("interrupted", nodes);
+            LockSupport.parkNanos(PAUSE.toNanos());
+        }
+    }
+
+    private static IllegalStateException failure(String what, List<Node> nodes) {
+        return new IllegalStateException(
+                what + nodes.stream().map(MemberWaiter::lastWords).collect(Collectors.joining()));
+    }
+
+    private static String lastWords(Node node) {
+        List<String> log = node.log().lines().toList();
+        List<String> shown = log.subList(Math.max(0, log.size() - LOG_LINES_SHOWN), log.size());
+        String state = node.isAlive() ? "runs" : "has ended";
+        return "\n\n%s %s. The end of its log:\n%s"
+                .formatted(node.id(), state, String.join("\n", shown));
+    }
+
+    private static boolean hasPage(Node node, String path) {
+        try {
+            var url = URI.create("http://" + node.httpAddress() + path).toURL();
+            var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(PAGE_MILLIS);
+            connection.setReadTimeout(PAGE_MILLIS);
+            int response = connection.getResponseCode();
+            connection.disconnect();
+            return response == HttpURLConnection.HTTP_OK;
+        } catch (IOException notThere) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,180 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>quorate-it</artifactId>
+  <!-- No jar: these tests run the distribution that the module deploy has assembled. -->
+  <packaging>pom</packaging>
+  <name>Quorate: process tests</name>
+
+  <properties>
+    <deploy.dir>${project.basedir}/..</deploy.dir>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-deploy</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Compares the public API of the client with that of the first release. -->
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <!-- The distribution's own version serves it too, and must stay the only one. -->
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- What Kubernetes takes, to hold deploy/kubernetes against. -->
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-apps</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-policy</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compile-tests</id>
+            <phase>test-compile</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- UpgradeIT compiles the first release, whose messages are its own. -->
+          <execution>
+            <id>fetch-protoc</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protoc</artifactId>
+                  <version>${protobuf.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <type>exe</type>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>protoc-gen-grpc-java</artifactId>
+                  <version>${protoc-gen-grpc-java.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <type>exe</type>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${deploy.dir}/target/protoc</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- Real processes of the distribution, under kill and bad input. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <!-- Each build has one round of chaos, on containers. This one runs if it is named. -->
+            <exclude>**/ChaosIT.java</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
+          <workingDirectory>${deploy.dir}</workingDirectory>
+          <systemPropertyVariables>
+            <quorate.distribution>${deploy.dir}/target/quorate</quorate.distribution>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <!-- At its usual low priority the compiler gets no turn beside other tests, and the nodes
+                 would interpret their code for the whole test. -->
+            <KVD_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level} -XX:CompilerThreadPriority=0</KVD_JAVA_OPTS>
+            <KVCTL_JAVA_OPTS>-XX:TieredStopAtLevel=${jit.level}</KVCTL_JAVA_OPTS>
+            <!-- Its container that cleans up after others would have to be pulled. -->
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <!-- The engine is this machine's. Where /.dockerenv is, and the engine was never started
+                 before, it would be looked for with an image that would have to be pulled. -->
+            <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
+        </configuration>
+        <executions>
+          <!-- These tests wait for elections and leases much of the time, so two run at once. -->
+          <execution>
+            <id>side-by-side</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>(${process.tags}) &amp; !alone</groups>
+              <forkCount>2</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>(${process.tags}) &amp; alone</groups>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

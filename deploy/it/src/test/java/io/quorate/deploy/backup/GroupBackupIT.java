@@ -1,0 +1,71 @@
+package io.quorate.deploy.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.GroupKeyspaces;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.ProgramResult;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Real processes: all groups outlive the loss of their cluster, and then of its majority. */
+class GroupBackupIT {
+    private static final List<String> KEYSPACES = List.of("default", "orders", "users");
+    private static final Bytes KEY = Bytes.utf8("key");
+
+    @Test
+    @Timeout(600)
+    void everyGroupIsSavedAndRestoredAndGoesOnAtASoleSurvivor() {
+        String backup =
+                Distribution.freshDirectory("groups-backup").resolve("backup.qs").toString();
+        try (var cluster = LocalCluster.started("groups-saved", 1);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            GroupKeyspaces.create(client, KEYSPACES.get(1));
+            GroupKeyspaces.createWithOtherEngine(client, KEYSPACES.get(2));
+            for (String name : KEYSPACES) {
+                client.keyspace(name).put(KEY, Bytes.utf8("saved " + name));
+            }
+            ProgramResult saved = cluster.kvctl(0, "snapshot", "save", "--up-to-date", backup);
+            assertTrue(saved.text().contains("group 3: revision 1,"), saved::toString);
+            ProgramResult checked = cluster.kvctl(0, "snapshot", "status", "-o", "json", backup);
+            assertTrue(checked.text().contains("{\"group\":3,\"revision\":1,"), checked::toString);
+        }
+        try (var cluster = LocalCluster.of("groups-restored", 2)) {
+            cluster.nodes().forEach(node -> cluster.start(node, "--restore-from", backup));
+            cluster.nodes().forEach(KvdProcess::awaitReady);
+            replaceEverywhere(cluster.endpoints(), "saved ", "restored ");
+            cluster.nodes().forEach(KvdProcess::kill);
+            cluster.nodes().forEach(KvdProcess::awaitEnd);
+
+            KvdProcess survivor = cluster.node("n2");
+            List<String> flags = new ArrayList<>(survivor.flags(cluster.initialCluster()));
+            flags.add("--sole-survivor");
+            ProgramResult alone = ProgramResult.run("kvd", flags.toArray(String[]::new));
+            assertTrue(alone.text().contains("the only member of 3 groups"), alone::toString);
+            cluster.start(survivor);
+            survivor.awaitReady();
+            replaceEverywhere(survivor.clientAddress(), "restored ", "alone ");
+        }
+    }
+
+    private static void replaceEverywhere(String endpoints, String before, String after) {
+        try (var client = LongTimeoutClient.of(endpoints)) {
+            for (String name : KEYSPACES) {
+                KvClient keyspace = client.keyspace(name).exactlyOnce();
+                assertEquals(
+                        Bytes.utf8(before + name), keyspace.get(KEY).kv().orElseThrow().value());
+                keyspace.put(KEY, Bytes.utf8(after + name));
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.deploy.failure;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.Consistency;
+import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.RecordingWriter;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A journal is corrupted on the disk of a real node. */
+class DamagedJournalIT {
+
+    private static final Duration REPAIRED_DEADLINE = Duration.ofSeconds(120);
+    private static final int BYTES_FLIPPED = 64;
+
+    @Test
+    @Timeout(600)
+    void aFollowerWithACorruptJournalIsRepairedAndVotesAgain() throws IOException {
+        try (var cluster = LocalCluster.started("damaged-journal", 3);
+                var writer = new RecordingWriter(cluster.endpoints())) {
+            writer.awaitAcknowledged(300);
+            KvdProcess leader = cluster.awaitLeader();
+            List<KvdProcess> followers =
+                    cluster.nodes().stream().filter(node -> node != leader).toList();
+            KvdProcess damaged = followers.getFirst();
+            damaged.kill();
+            damaged.awaitEnd();
+            flipBytesInTheMiddle(damaged);
+            writer.awaitAcknowledged(100);
+
+            cluster.start(damaged);
+            damaged.await(
+                    REPAIRED_DEADLINE,
+                    "is mended",
+                    () -> damaged.log().contains("mended: the log"));
+            assertTrue(
+                    damaged.log().contains("mending: the journal has lost records"), damaged::log);
+            damaged.awaitReady();
+            writer.awaitAcknowledged(100);
+
+            // Of three, two are left, and the repaired one is one of them.
+            KvdProcess other = followers.getLast();
+            other.kill();
+            other.awaitEnd();
+            writer.awaitAcknowledged(100);
+            cluster.start(other);
+            other.awaitReady();
+            writer.stop();
+            for (KvdProcess node : cluster.nodes()) {
+                DataAssertions.awaitRevision(node, writer.highestRevision());
+                DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
+            }
+        }
+    }
+
+    /** Half way through what is written of the first segment. */
+    private static void flipBytesInTheMiddle(KvdProcess node) throws IOException {
+        Path segment;
+        try (Stream<Path> files = Files.list(node.dataDir().resolve("journal"))) {
+            segment =
+                    files.filter(file -> file.toString().endsWith(".journal"))
+                            .sorted()
+                            .findFirst()
+                            .orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(segment);
+        int end = bytes.length;
+        while (bytes[end - 1] == 0) end--;
+        for (int i = 0; i < BYTES_FLIPPED; i++) bytes[end / 2 + i] ^= 0x55;
+        Files.write(segment, bytes);
+    }
+}

@@ -1,0 +1,170 @@
+package io.quorate.deploy.failure;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.InProcessKvctl;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.testkit.process.Orphans;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Real processes, of which two of three come back without their disks: they are no cluster, however
+ * well they understand each other. The commands of {@code docs/operating.md} recover the one that
+ * was.
+ */
+class LostMajorityIT {
+
+    private static final Duration DEADLINE = Duration.ofSeconds(120);
+
+    @Test
+    @Timeout(600)
+    void twoThatLostTheirDisksAreNoClusterAndTheThirdRecoversItsOwn() throws Exception {
+        try (var cluster = LocalCluster.started("lost-majority", 3)) {
+            cluster.kvctl(0, "put", "kept", "by all");
+            KvdProcess survivor = cluster.node("n3");
+            DataAssertions.awaitRevision(survivor, 1);
+            List<KvdProcess> lost = List.of(cluster.node("n1"), cluster.node("n2"));
+            for (KvdProcess node : lost) {
+                node.kill();
+                node.awaitEnd();
+                node.wipe();
+            }
+            for (KvdProcess node : lost) cluster.start(node);
+            for (KvdProcess node : lost) {
+                node.await(DEADLINE, "is refused", () -> node.log().contains("takes no part"));
+                assertFalse(node.isReady());
+                assertTrue(node.page("/livez").isPresent());
+                awaitRefusal(node, "get --consistency eventual kept");
+            }
+            awaitRefusal(lost.getFirst(), "put new cluster");
+
+            for (KvdProcess node : cluster.nodes()) assertEquals(0, node.terminate());
+            lost.forEach(KvdProcess::wipe);
+            recover(survivor, lost);
+        }
+    }
+
+    /** A refusal takes all the time that a command has, and a node that stalls gives none in it. */
+    private static void awaitRefusal(KvdProcess node, String command) {
+        String[] words = (command + " --timeout 2s").split(" ");
+        node.await(
+                DEADLINE,
+                "refuses " + command,
+                () -> {
+                    ProgramResult ended = InProcessKvctl.kvctl(node.clientAddress(), words);
+                    assertNotEquals(0, ended.exitCode(), ended::toString);
+                    return ended.exitCode() == 3
+                            && ended.err().contains("has lost its data directory");
+                });
+    }
+
+    /** Does what the page says, at these nodes' addresses. */
+    private static void recover(KvdProcess survivor, List<KvdProcess> lost)
+            throws IOException, InterruptedException {
+        List<KvdProcess> machines = List.of(lost.getFirst(), lost.getLast(), survivor);
+        List<Process> started = new ArrayList<>();
+        try {
+            for (String line : commands()) {
+                List<String> words = new ArrayList<>(List.of(line.split("\\s+")));
+                String program = words.removeFirst();
+                words.replaceAll(word -> here(word, machines));
+                int dataDir = words.indexOf("/var/lib/quorate");
+                if (dataDir > 0) {
+                    String id = words.get(words.indexOf("--id") + 1);
+                    words.set(dataDir, dataDirOf(id, machines).toString());
+                }
+                if (program.equals("kvd") && !words.contains("--sole-survivor")) {
+                    started.add(start(words, survivor.dataDir().getParent()));
+                } else {
+                    ProgramResult ended = ProgramResult.run(program, words.toArray(String[]::new));
+                    assertEquals(0, ended.exitCode(), ended::toString);
+                }
+            }
+            for (KvdProcess machine : machines) {
+                awaitReady(machine.http(), started);
+                ProgramResult read = InProcessKvctl.kvctl(machine.clientAddress(), "get", "kept");
+                assertEquals("by all", read.text().strip(), read::toString);
+            }
+        } finally {
+            for (Process process : started) process.destroyForcibly();
+        }
+    }
+
+    private static void awaitReady(NodeHttpClient pages, List<Process> processes)
+            throws InterruptedException {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        while (!pages.isReady()) {
+            boolean hasEnded = processes.getFirst().waitFor(100, TimeUnit.MILLISECONDS);
+            assertFalse(hasEnded, "the survivor has ended");
+            assertTrue(System.nanoTime() - end < 0, pages.address() + " is not ready");
+        }
+    }
+
+    private static Path dataDirOf(String id, List<KvdProcess> machines) {
+        return switch (id) {
+            case "n3" -> machines.getLast().dataDir();
+            case "n4" -> machines.get(0).dataDir();
+            default -> machines.get(1).dataDir();
+        };
+    }
+
+    private static String here(String word, List<KvdProcess> machines) {
+        String result = word;
+        for (int i = 0; i < machines.size(); i++) {
+            KvdProcess machine = machines.get(i);
+            String there = "10.0.0." + (i + 1);
+            result =
+                    result.replace(there + ":7101", machine.clientAddress())
+                            .replace(there + ":7201", machine.peerAddress())
+                            .replace(there + ":7301", machine.httpAddress());
+        }
+        return result;
+    }
+
+    private static Process start(List<String> flags, Path logs) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Distribution.program("kvd").toString());
+        command.addAll(flags);
+        command.addAll(List.of("--engine", Distribution.engine()));
+        // As patient as the others of these tests: many processes share the machine.
+        command.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
+        Path log = logs.resolve("recovered-" + flags.get(1) + ".log");
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        Orphans.watch(process);
+        return process;
+    }
+
+    /** The commands under "Recover from a lost majority", a line each. */
+    private static List<String> commands() throws IOException {
+        String page = Files.readString(Distribution.project().resolve("docs/operating.md"));
+        String section = page.substring(page.indexOf("### Recover from a lost majority"));
+        int begin = section.indexOf("```sh\n") + "```sh\n".length();
+        String block = section.substring(begin, section.indexOf("```", begin));
+        return Arrays.stream(block.replaceAll("\\\\\n\\s*", "").split("\n"))
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+    }
+}

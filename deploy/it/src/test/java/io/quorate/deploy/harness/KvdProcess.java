@@ -1,0 +1,379 @@
+package io.quorate.deploy.harness;
+
+import io.quorate.testkit.process.Orphans;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+
+/**
+ * One node: a data directory and addresses that stay, and the {@code kvd} process that runs on
+ * them, which may be killed and started again. Used by one thread.
+ */
+public final class KvdProcess implements AutoCloseable {
+
+    private static final Duration START_DEADLINE = Duration.ofMinutes(2);
+    private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
+    private static final long POLL_NANOS_MIN = Duration.ofMillis(25).toNanos();
+    private static final long POLL_NANOS_MAX = Duration.ofMillis(400).toNanos();
+    private static final Pattern GENERATION_USED =
+            Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
+
+    private final String id;
+    private final Path dataDir;
+    private final Path log;
+    private final List<String> moreFlags;
+    private final NodeEnvironment environment;
+    private final NodeHttpClient http;
+    private Path distribution = Distribution.home();
+    private Optional<Process> process = Optional.empty();
+    private boolean hasLongElectionTimeout;
+
+    /** A node that keeps its data and log under a directory. Nothing runs yet. */
+    public KvdProcess(String id, Path directory, String... moreFlags) {
+        this(id, directory, NodeEnvironment.onLoopback(), moreFlags);
+    }
+
+    /** A node that keeps its log under a directory and all else at its place. Nothing runs yet. */
+    public KvdProcess(String id, Path directory, NodeEnvironment environment, String... moreFlags) {
+        this.id = id;
+        this.moreFlags = List.of(moreFlags);
+        this.dataDir = environment.dataDir().orElse(directory.resolve(id));
+        this.log = directory.resolve(id + ".log");
+        this.environment = environment;
+        this.http = new NodeHttpClient(address(environment.httpPort()));
+    }
+
+    private String address(int port) {
+        return environment.host() + ":" + port;
+    }
+
+    /** A node with another id, on the same disk. Nothing runs yet. */
+    KvdProcess onSameDisk(String otherId) {
+        NodeEnvironment onItsDisk = NodeEnvironment.onLoopback().withData(dataDir);
+        return new KvdProcess(
+                otherId, log.getParent(), onItsDisk, moreFlags.toArray(String[]::new));
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public Path dataDir() {
+        return dataDir;
+    }
+
+    /** Where clients reach it: host:port. */
+    public String clientAddress() {
+        return address(environment.clientPort());
+    }
+
+    /** Where its peers reach it: host:port. */
+    public String peerAddress() {
+        return address(environment.peerPort());
+    }
+
+    /** Its HTTP address: host:port. */
+    public String httpAddress() {
+        return http.address();
+    }
+
+    /** A client of its HTTP endpoints, which are at the same address after each start. */
+    public NodeHttpClient http() {
+        return http;
+    }
+
+    /** Its part of {@code --initial-cluster}. */
+    public String member() {
+        return id + "=" + peerAddress();
+    }
+
+    /**
+     * The flags of this node in a cluster. Its election timeout is longer than the default, since a
+     * machine that runs many tests may not let a process run for a third of a second.
+     */
+    public List<String> flags(String initialCluster) {
+        return flags("--initial-cluster", initialCluster);
+    }
+
+    private List<String> flags(String how, String cluster) {
+        return List.of(
+                "--id",
+                id,
+                "--data-dir",
+                dataDir.toString(),
+                "--client-listen",
+                clientAddress(),
+                "--peer-listen",
+                peerAddress(),
+                "--http-listen",
+                httpAddress(),
+                how,
+                cluster,
+                "--journal-segment-size",
+                "8MiB",
+                "--election-timeout",
+                hasLongElectionTimeout ? "5s" : "1s",
+                "--heartbeat",
+                "100ms");
+    }
+
+    /** Whether it gets an election timeout that outlasts stalls, from its next start on. */
+    void setLongElectionTimeout(boolean hasLongElectionTimeout) {
+        this.hasLongElectionTimeout = hasLongElectionTimeout;
+    }
+
+    boolean hasLongElectionTimeout() {
+        return hasLongElectionTimeout;
+    }
+
+    /** From its next start on it runs another distribution's {@code kvd}. */
+    public void install(Path distribution) {
+        this.distribution = distribution;
+    }
+
+    /**
+     * Starts the process, with flags that are for this start alone; does not wait until it is
+     * ready.
+     */
+    public void start(String initialCluster, String... extraFlags) {
+        List<String> flags = new ArrayList<>(flags(initialCluster));
+        flags.addAll(List.of(extraFlags));
+        startWith(flags);
+    }
+
+    /** Starts the process as a node that waits to be added; does not wait for that. */
+    void join(String clientAddresses) {
+        startWith(flags("--join", clientAddresses));
+    }
+
+    /** Starts the process with exactly these flags, and the timeouts of all nodes here. */
+    public void startAs(List<String> flags) {
+        List<String> all = new ArrayList<>(flags);
+        all.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
+        startWith(all);
+    }
+
+    /** Starts the process with exactly these flags. */
+    public void startWith(List<String> flags) {
+        if (isAlive()) throw new IllegalStateException(id + " runs already");
+        List<String> command = new ArrayList<>(environment.launcher());
+        command.add(Distribution.program(distribution, "kvd").toString());
+        command.addAll(flags);
+        command.addAll(moreFlags);
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().put("KVD_ENGINE", Distribution.engine());
+        builder.environment().putAll(environment.environment());
+        try {
+            Process started = builder.start();
+            Orphans.watch(started);
+            process = Optional.of(started);
+        } catch (IOException cannotStart) {
+            throw new UncheckedIOException(cannotStart);
+        }
+    }
+
+    /** The process that runs, or ran last. */
+    public long pid() {
+        return process.orElseThrow().pid();
+    }
+
+    public boolean isAlive() {
+        return process.isPresent() && process.get().isAlive();
+    }
+
+    /** Waits until it serves linearizable reads. It catches up under the full load. */
+    public void awaitReady() {
+        awaitLive();
+        await(START_DEADLINE, "is ready", this::isReady);
+    }
+
+    /** Waits until its liveness probe passes, with or without a quorum. */
+    public void awaitLive() {
+        LoadThrottle.during(
+                () -> await(START_DEADLINE, "is live", () -> http.page("/livez").isPresent()));
+    }
+
+    /**
+     * Waits until it holds nothing for clients. An earlier release lacks the gauges, and passes.
+     */
+    public void awaitIdle() {
+        if (distribution.equals(Distribution.home())) http.awaitIdle();
+    }
+
+    public boolean isReady() {
+        return http.isReady();
+    }
+
+    /** Whether it takes itself for the leader of group 1; false if it does not respond. */
+    public boolean leads() {
+        return http.leads();
+    }
+
+    /** The sum of a metric over all labels; 0 if it does not respond or has none. */
+    public double metric(String name) {
+        return http.metric(name, NodeHttpClient.LONG_TIMEOUT);
+    }
+
+    /** Its whole log file, of all its starts. */
+    public String log() {
+        try {
+            return Files.exists(log) ? Files.readString(log) : "";
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** SIGSTOP: it stands still, and its connections stay open, until {@link #resume}. */
+    public void pause() {
+        signal("-STOP");
+    }
+
+    /** SIGCONT. */
+    public void resume() {
+        signal("-CONT");
+    }
+
+    private void signal(String signal) {
+        SystemCommands.run("kill", signal, Long.toString(process.orElseThrow().pid()));
+    }
+
+    /** What is live on its heap: what a full collection leaves of it, in bytes. */
+    public long liveHeapBytes() {
+        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        String pid = Long.toString(process.orElseThrow().pid());
+        SystemCommands.run(jcmd.toString(), pid, "GC.run");
+        String heap = SystemCommands.run(jcmd.toString(), pid, "GC.heap_info");
+        List<Long> used =
+                GENERATION_USED
+                        .matcher(heap)
+                        .results()
+                        .map(match -> Long.parseLong(match.group(1)))
+                        .toList();
+        if (used.size() != 2) throw new AssertionError("not the heap that was expected: " + heap);
+        return (used.getFirst() + used.getLast()) << 10;
+    }
+
+    /** What it takes of the machine's memory, in bytes. */
+    public long residentBytes() {
+        var status = Path.of("/proc", Long.toString(process.orElseThrow().pid()), "status");
+        try {
+            for (String line : Files.readAllLines(status)) {
+                if (line.startsWith("VmRSS:")) {
+                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+                }
+            }
+        } catch (IOException gone) {
+            throw new UncheckedIOException(gone);
+        }
+        throw new AssertionError("no VmRSS in " + status);
+    }
+
+    /** SIGKILL, without waiting for the end. */
+    public void kill() {
+        process.orElseThrow().destroyForcibly();
+    }
+
+    /**
+     * Waits for the end of a process that was killed or ends by itself, and gives its exit code.
+     */
+    public int awaitEnd() {
+        Process running = process.orElseThrow();
+        try {
+            if (!running.waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError(
+                        id + " has not ended after " + STOP_DEADLINE + "\n" + logTail());
+            }
+        } catch (InterruptedException stopped) {
+            throw new AssertionError("interrupted while waiting for the end of " + id, stopped);
+        }
+        return running.exitValue();
+    }
+
+    /** SIGTERM, and waits for the orderly end. */
+    public int terminate() {
+        process.orElseThrow().destroy();
+        return awaitEnd();
+    }
+
+    /** Deletes all its data. It must be down. */
+    public void wipe() {
+        if (isAlive()) throw new IllegalStateException(id + " runs");
+        Distribution.deleteTree(dataDir);
+    }
+
+    /** Deletes its file of known peers. It must be down. */
+    public void deleteKnownPeers() {
+        if (isAlive()) throw new IllegalStateException(id + " runs");
+        try {
+            Files.delete(dataDir.resolve("peers"));
+        } catch (IOException cannotDelete) {
+            throw new UncheckedIOException(cannotDelete);
+        }
+    }
+
+    /** Kills what runs. The data and the log stay. */
+    @Override
+    public void close() {
+        if (isAlive()) {
+            kill();
+            awaitEnd();
+        }
+        http.close();
+    }
+
+    /**
+     * Waits for a condition about this node to become true, while its process lives. It pauses
+     * longer after a costly check, such as one for the metrics, so that the node gets on with its
+     * work.
+     */
+    public void await(Duration deadline, String description, BooleanSupplier condition) {
+        Process running = process.orElseThrow();
+        long end = System.nanoTime() + deadline.toNanos();
+        try {
+            for (long asked = System.nanoTime();
+                    !condition.getAsBoolean();
+                    asked = System.nanoTime()) {
+                long took = System.nanoTime() - asked;
+                long pause = Math.clamp(4 * took, POLL_NANOS_MIN, POLL_NANOS_MAX);
+                if (running.waitFor(pause, TimeUnit.NANOSECONDS)) {
+                    throw new AssertionError(
+                            id + " ended with " + running.exitValue() + "\n" + logTail());
+                }
+                if (System.nanoTime() - end > 0) {
+                    throw new AssertionError(
+                            "not within "
+                                    + deadline
+                                    + ": "
+                                    + id
+                                    + " "
+                                    + description
+                                    + "\n"
+                                    + logTail());
+                }
+            }
+        } catch (InterruptedException stopped) {
+            throw new AssertionError(
+                    "interrupted while waiting: " + id + " " + description, stopped);
+        }
+    }
+
+    private String logTail() {
+        List<String> lines = log().lines().toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+    }
+
+    /** The body of a page, if the status is 200. */
+    public Optional<String> page(String path) {
+        return http.page(path, NodeHttpClient.LONG_TIMEOUT);
+    }
+}

@@ -1,0 +1,291 @@
+package io.quorate.deploy.harness;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.MemberStatus.Peer;
+import io.quorate.client.MemberStatus.Phase;
+import io.quorate.client.QuorumOptions;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A cluster of real {@code kvd} processes, with data of its own. Close its clients first: closing
+ * the cluster checks that no node still holds anything for them, and kills the nodes. The logs stay
+ * in {@code target/it}. Used by one thread.
+ */
+public final class LocalCluster implements AutoCloseable {
+
+    private static final Duration ELECTION_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration CHANGE_DEADLINE = Duration.ofMinutes(2);
+    private static final int OUTCOME_UNKNOWN = 4;
+
+    /** The highest cluster version of this release. */
+    private static final int NEWEST_VERSION = 4;
+
+    private final Path directory;
+    private final List<KvdProcess> nodes = new ArrayList<>();
+    private final String initialCluster;
+    private final String[] moreFlags;
+    private boolean hasStableLeader;
+
+    private LocalCluster(String test, int size, String... moreFlags) {
+        this(test, Stream.generate(NodeEnvironment::onLoopback).limit(size).toList(), moreFlags);
+    }
+
+    private LocalCluster(String test, List<NodeEnvironment> environments, String... moreFlags) {
+        this.moreFlags = moreFlags;
+        directory = Distribution.freshDirectory(test);
+        for (NodeEnvironment environment : environments) {
+            nodes.add(new KvdProcess("n" + (nodes.size() + 1), directory, environment, moreFlags));
+        }
+        initialCluster = nodes.stream().map(KvdProcess::member).collect(Collectors.joining(","));
+    }
+
+    /** Members n1 to n-size, none of them started. */
+    public static LocalCluster of(String test, int size, String... moreFlags) {
+        return new LocalCluster(test, size, moreFlags);
+    }
+
+    /** Members n1 to n-size, all of them ready, with extra flags. */
+    public static LocalCluster started(String test, int size, String... moreFlags) {
+        return new LocalCluster(test, size, moreFlags).allStarted();
+    }
+
+    /**
+     * As {@link #started}, for a test that a chance election would disturb: see {@link
+     * #stabilizeLeader}.
+     */
+    public static LocalCluster startedWithStableLeader(String test, int size, String... moreFlags) {
+        var cluster = new LocalCluster(test, size, moreFlags);
+        cluster.stabilizeLeader();
+        return cluster.allStarted();
+    }
+
+    /** Members n1 and so on, each in its own environment, all of them ready. */
+    public static LocalCluster startedAt(
+            String test, List<NodeEnvironment> environments, String... moreFlags) {
+        return new LocalCluster(test, environments, moreFlags).allStarted();
+    }
+
+    private LocalCluster allStarted() {
+        try {
+            startAll();
+            awaitNewestVersion();
+            return this;
+        } catch (Throwable failed) {
+            killAll();
+            throw failed;
+        }
+    }
+
+    /**
+     * Nodes that start from now on get a long election timeout, so a leader keeps its place through
+     * a stall of some seconds. Only the first node of {@link #startAll} keeps the short one if
+     * nobody leads: it wins the election soon, and then transfers the leadership. It is also the
+     * only one that soon notices a paused leader.
+     */
+    public void stabilizeLeader() {
+        hasStableLeader = true;
+    }
+
+    /** Starts all that do not run, and waits until each is ready. */
+    public void startAll() {
+        boolean nextHasLongTimeout = hasStableLeader && leader().isPresent();
+        for (KvdProcess node : nodes) {
+            if (node.isAlive()) continue;
+            node.setLongElectionTimeout(nextHasLongTimeout);
+            node.start(initialCluster);
+            nextHasLongTimeout = hasStableLeader;
+        }
+        for (KvdProcess node : nodes) node.awaitReady();
+        if (hasStableLeader) awaitLeader();
+    }
+
+    /** A new cluster refuses what older releases lack, until its leader has met all members. */
+    public void awaitNewestVersion() {
+        try (var client = LongTimeoutClient.of(endpoints())) {
+            for (KvdProcess node : nodes) {
+                node.await(
+                        CHANGE_DEADLINE,
+                        "has cluster version " + NEWEST_VERSION,
+                        () ->
+                                client.statusAsync(node.clientAddress())
+                                        .thenApply(its -> its.clusterVersion() >= NEWEST_VERSION)
+                                        .exceptionally(_ -> false)
+                                        .join());
+            }
+        }
+    }
+
+    /** Waits until each member reaches all replicas of a quorum keyspace. */
+    public void awaitReplicas(String keyspace) {
+        for (KvdProcess node : nodes) {
+            try (KvClient one = LongTimeoutClient.of(node.clientAddress())) {
+                int all =
+                        one.keyspaces().describe(keyspace).keyspace().ring().orElseThrow().copies();
+                one.with(one.options().withQuorum(QuorumOptions.of(all, all)))
+                        .keyspace(keyspace)
+                        .get(Bytes.utf8("none"));
+            }
+        }
+    }
+
+    /** Starts one node, with flags that are for this start alone; does not wait for it. */
+    public void start(KvdProcess node, String... extraFlags) {
+        node.setLongElectionTimeout(hasStableLeader);
+        node.start(initialCluster, extraFlags);
+    }
+
+    /** A new node that waits to be added; does not wait for it. */
+    public KvdProcess joining(String id) {
+        return joining(new KvdProcess(id, directory, moreFlags));
+    }
+
+    /** A node on the disk of one that is gone, which waits to be added; does not wait for it. */
+    public KvdProcess joiningOnTheDiskOf(KvdProcess gone, String id) {
+        return joining(gone.onSameDisk(id));
+    }
+
+    /** A node on its disk at other addresses. Its process has ended, and none is started. */
+    public KvdProcess moved(KvdProcess node) {
+        KvdProcess moved = node.onSameDisk(node.id());
+        nodes.set(nodes.indexOf(node), moved);
+        return moved;
+    }
+
+    private KvdProcess joining(KvdProcess node) {
+        String members = endpoints();
+        nodes.add(node);
+        node.setLongElectionTimeout(hasStableLeader);
+        node.join(members);
+        return node;
+    }
+
+    public List<KvdProcess> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /** The node of an id such as n1. */
+    public KvdProcess node(String id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+    }
+
+    /** What {@code --initial-cluster} says. */
+    public String initialCluster() {
+        return initialCluster;
+    }
+
+    /** The clients' addresses of all members, with commas between. */
+    public String endpoints() {
+        return nodes.stream().map(KvdProcess::clientAddress).collect(Collectors.joining(","));
+    }
+
+    /** Runs kvctl against all members, in this process; it must end with this exit code. */
+    public ProgramResult kvctl(int code, String... arguments) {
+        return InProcessKvctl.kvctl(endpoints(), arguments).expect(code);
+    }
+
+    /** The same with the distribution's kvctl, in a process of its own. */
+    public ProgramResult packagedKvctl(int code, String... arguments) {
+        var variables = Map.of("KVCTL_ENDPOINTS", endpoints());
+        return ProgramResult.run("kvctl", variables, new byte[0], arguments).expect(code);
+    }
+
+    /**
+     * Runs a {@code kvctl member} command, and again if an election leaves its outcome unknown. The
+     * cluster may then refuse it as done already, so wait for its effect.
+     */
+    public void changeMembers(String... arguments) {
+        ProgramResult ended = InProcessKvctl.kvctl(endpoints(), arguments);
+        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
+        while (ended.exitCode() == OUTCOME_UNKNOWN)
+            ended = InProcessKvctl.kvctl(endpoints(), arguments);
+    }
+
+    /**
+     * Waits until a living node leads, and returns it. After {@link #stabilizeLeader}, that is a
+     * node with the long timeout.
+     */
+    public KvdProcess awaitLeader() {
+        List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
+        List<KvdProcess> found = new ArrayList<>();
+        alive.getFirst()
+                .await(
+                        ELECTION_DEADLINE,
+                        "or another leads",
+                        () -> leader().filter(this::keepsLeading).map(found::add).isPresent());
+        return found.getFirst();
+    }
+
+    private boolean keepsLeading(KvdProcess leader) {
+        if (!hasStableLeader || leader.hasLongElectionTimeout()) return true;
+        requestTransfer(leader.clientAddress(), "");
+        return false;
+    }
+
+    /**
+     * Requests leadership transfers until this node leads. One fails if it takes an election
+     * timeout.
+     */
+    public void makeLeader(KvdProcess node) {
+        node.await(
+                ELECTION_DEADLINE,
+                "leads",
+                () -> {
+                    requestTransfer(endpoints(), node.id());
+                    return node.leads();
+                });
+    }
+
+    private static void requestTransfer(String endpoints, String to) {
+        try (var client = LongTimeoutClient.of(endpoints)) {
+            client.cluster().transferLeadership(to).exceptionally(_ -> null).join();
+        }
+    }
+
+    /** Waits until a change of the members is over, according to the leader. */
+    public void awaitVoters(KvClient client, String... voters) {
+        nodes.stream()
+                .filter(KvdProcess::isAlive)
+                .findFirst()
+                .orElseThrow()
+                .await(
+                        CHANGE_DEADLINE,
+                        "or another leads the voters " + List.of(voters),
+                        () -> leader().filter(node -> leads(node, client, voters)).isPresent());
+    }
+
+    private static boolean leads(KvdProcess leader, KvClient client, String... voters) {
+        MemberStatus status = client.statusAsync(leader.clientAddress()).join();
+        List<String> now = status.members().stream().map(Peer::id).toList();
+        return status.phase() == Phase.SETTLED && now.equals(List.of(voters));
+    }
+
+    private Optional<KvdProcess> leader() {
+        return nodes.stream().filter(KvdProcess::isAlive).filter(KvdProcess::leads).findFirst();
+    }
+
+    @Override
+    public void close() {
+        try {
+            List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
+            alive.forEach(KvdProcess::resume); // A test that fails may leave a node paused.
+            alive.forEach(KvdProcess::awaitIdle);
+        } finally {
+            killAll();
+        }
+    }
+
+    private void killAll() {
+        for (KvdProcess node : nodes) if (node.isAlive()) node.kill();
+        for (KvdProcess node : nodes) node.close();
+    }
+}

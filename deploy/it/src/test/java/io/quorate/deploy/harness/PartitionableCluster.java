@@ -1,0 +1,70 @@
+package io.quorate.deploy.harness;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Three real nodes whose links to each other can be cut. Clients reach all of them throughout. */
+public final class PartitionableCluster implements AutoCloseable {
+
+    private final LocalCluster cluster;
+    private final Map<String, TcpProxy> proxies = new TreeMap<>();
+    private final StringJoiner members = new StringJoiner(",");
+
+    /** Nothing runs yet. */
+    public PartitionableCluster(String test) {
+        cluster = LocalCluster.of(test, 3);
+        for (KvdProcess node : cluster.nodes()) {
+            proxies.put(node.id(), TcpProxy.to(node.peerAddress()));
+            members.add(node.id() + "=" + proxies.get(node.id()).address());
+        }
+    }
+
+    public LocalCluster cluster() {
+        return cluster;
+    }
+
+    /** Starts all nodes, and waits until each is ready. */
+    public void start() {
+        for (KvdProcess node : cluster.nodes()) {
+            node.start(members.toString(), "--advertise-peer", proxies.get(node.id()).address());
+        }
+        cluster.nodes().forEach(KvdProcess::awaitReady);
+    }
+
+    /** Cuts the links between one node and others, and heals all other links. */
+    public void partition(String node, List<String> others) {
+        List<String> hellos =
+                others.stream()
+                        .flatMap(other -> Stream.of(hello(node, other), hello(other, node)))
+                        .toList();
+        for (TcpProxy proxy : proxies.values()) {
+            proxy.block(opening -> hellos.stream().anyMatch(opening::contains));
+        }
+    }
+
+    public void heal() {
+        proxies.values().forEach(proxy -> proxy.block(_ -> false));
+    }
+
+    private static String hello(String from, String to) {
+        return io.quorate.peer.v1.Hello.newBuilder()
+                .setFrom(from)
+                .setTo(to)
+                .build()
+                .toByteString()
+                .toString(StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void close() {
+        try {
+            cluster.close();
+        } finally {
+            proxies.values().forEach(TcpProxy::close);
+        }
+    }
+}

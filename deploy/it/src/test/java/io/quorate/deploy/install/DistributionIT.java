@@ -1,0 +1,231 @@
+package io.quorate.deploy.install;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.RunsAlone;
+import io.quorate.testkit.process.FreePorts;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The folder and the archive that a user gets. */
+@Timeout(60)
+@RunsAlone
+class DistributionIT {
+
+    private static final Duration QUICK = Duration.ofMillis(400);
+
+    @Test
+    void kvctlAnswersInAMoment() {
+        Duration best =
+                Stream.generate(() -> ProgramResult.run("kvctl", "version"))
+                        .limit(8)
+                        .peek(kvctl -> assertEquals(0, kvctl.exitCode(), kvctl::toString))
+                        .map(ProgramResult::took)
+                        .min(Duration::compareTo)
+                        .orElseThrow();
+        assertTrue(best.compareTo(QUICK) < 0, () -> "kvctl version took " + best);
+    }
+
+    /** With -Xshare:on a JVM ends if it cannot use its class archive. */
+    @Test
+    void anUnpackedArchiveRunsFromAnywhereAndKeepsItsQuickStart()
+            throws IOException, InterruptedException {
+        Path elsewhere = Distribution.freshDirectory("distribution").resolve("with a space");
+        Files.createDirectory(elsewhere);
+        int tar =
+                new ProcessBuilder("tar", "-xzf", archive().toString(), "-C", elsewhere.toString())
+                        .inheritIO()
+                        .start()
+                        .waitFor();
+        assertEquals(0, tar);
+        Path link;
+        try (var unpacked = Files.list(elsewhere)) {
+            Path kvctl = unpacked.findFirst().orElseThrow().resolve("bin/kvctl");
+            link = Files.createSymbolicLink(elsewhere.resolve("a-link"), kvctl);
+        }
+        for (String program : List.of("kvctl", "kvd")) {
+            Path target = link.toRealPath().resolveSibling(program);
+            Files.delete(link);
+            Files.createSymbolicLink(link, target);
+            var process = new ProcessBuilder(link.toString(), "--version");
+            process.environment().put("KVCTL_JAVA_OPTS", "-Xshare:on");
+            process.environment().put("KVD_JAVA_OPTS", "-Xshare:on");
+            assertEquals(0, process.inheritIO().start().waitFor(), program);
+        }
+    }
+
+    /** The service and the image run as another user. A JVM ignores an unreadable class archive. */
+    @Test
+    void everyUserCanReadEveryFile() throws IOException {
+        try (var files = Files.walk(Distribution.home())) {
+            for (Path file : files.toList()) {
+                assertTrue(
+                        Files.getPosixFilePermissions(file)
+                                .contains(PosixFilePermission.OTHERS_READ),
+                        file::toString);
+            }
+        }
+    }
+
+    @Test
+    void kvctlDoesNotCarryTheServer() throws IOException {
+        try (var jar = new JarFile(Distribution.home().resolve("lib/kvctl.jar").toFile())) {
+            String classPath = jar.getManifest().getMainAttributes().getValue("Class-Path");
+            for (String server : List.of("rocksdb", "logback", "micrometer", "quorate-server")) {
+                assertTrue(!classPath.contains(server), classPath);
+            }
+        }
+    }
+
+    @Test
+    void everythingThatTheReadmeLinksToIsThere() throws IOException {
+        Path home = Distribution.home();
+        List<Path> pages =
+                Pattern.compile("]\\(((?!http)[\\w./-]+)")
+                        .matcher(Files.readString(home.resolve("README.md")))
+                        .results()
+                        .map(link -> home.resolve(link.group(1)))
+                        .toList();
+        assertTrue(pages.size() > 10, () -> "only " + pages);
+        for (Path page : pages) assertTrue(Files.exists(page), page::toString);
+    }
+
+    @Test
+    void theManPagesHaveTheTextOfTheHelp() throws IOException {
+        Path pages = Distribution.home().resolve("share/man/man1");
+        String put = Files.readString(pages.resolve("kvctl-put.1"));
+        assertTrue(put.contains("\\-\\-if\\-absent\nStore only if the key does not exist."), put);
+        assertTrue(put.contains("Default: 5s") && !put.contains("consistency"), put);
+        for (String page : List.of("kvd.1", "kvctl.1", "kvctl-member-add.1")) {
+            assertTrue(Files.readString(pages.resolve(page)).startsWith(".TH KV"), page);
+        }
+    }
+
+    /**
+     * In place of Maven, a script prints a line and fails only when the test has seen that line.
+     */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void thePlaygroundSaysHowFarItsBuildIsWhileItRuns(@TempDir Path tree) throws Exception {
+        Path script = Files.createDirectory(tree.resolve("deploy")).resolve("playground.sh");
+        Files.copy(Distribution.project().resolve("deploy/playground.sh"), script);
+        String maven = "#!/bin/sh\necho '[INFO] Building server [3/7]'\nread -r _ <&3\nexit 1\n";
+        assertTrue(Files.writeString(tree.resolve("mvn"), maven).toFile().setExecutable(true));
+        var builder = new ProcessBuilder("bash", "-c", "exec bash \"$0\" 3<&0", script.toString());
+        builder.environment().put("PATH", tree + ":" + System.getenv("PATH"));
+        Process playground = builder.start();
+        try (var lines = playground.inputReader();
+                var _ = playground.getOutputStream()) {
+            assertTrue(lines.readLine().startsWith("Building (mvn"));
+            assertTrue(lines.readLine().endsWith("Building server [3/7]"));
+        }
+        assertEquals(1, playground.waitFor());
+    }
+
+    /** docs/operating.md installs it from there. */
+    @Test
+    void theUnitForSystemdIsThere() throws IOException {
+        Path home = Distribution.home();
+        Path source = home.getParent().resolveSibling("systemd/kvd.service");
+        assertEquals(-1, Files.mismatch(source, home.resolve("share/systemd/kvd.service")));
+    }
+
+    @Test
+    void shellsFindWhatCompletesKvctl() throws IOException, InterruptedException {
+        Path bash = Distribution.home().resolve("share/bash-completion/completions/kvctl");
+        Process sourced =
+                new ProcessBuilder(
+                                "bash",
+                                "-c",
+                                "source \"$1\" && complete -p kvctl",
+                                "bash",
+                                bash + "")
+                        .start();
+        assertEquals(0, sourced.waitFor());
+        Path zsh = Distribution.home().resolve("share/zsh/site-functions/_kvctl");
+        assertTrue(Files.readString(zsh).startsWith("#compdef kvctl\n"));
+    }
+
+    @Test
+    void thePlaygroundStartsSaysWhoLeadsAndStops() throws IOException, InterruptedException {
+        String port = String.valueOf(FreePorts.take());
+        // Nobody reads what it prints, as after '| head'.
+        String kvctl = Distribution.program("kvctl").toString();
+        Process unread =
+                new ProcessBuilder(kvctl, "playground", "--detach", "--fresh", "--port", port)
+                        .start();
+        unread.getInputStream().close();
+        unread.waitFor();
+        try {
+            assertEquals(0, playground("--status", "--port", port));
+            assertEquals(1, playground("--detach", "--port", port), "it runs already");
+        } finally {
+            assertEquals(0, playground("--stop", "--port", port));
+        }
+        assertEquals(1, playground("--status", "--port", port), "none runs");
+    }
+
+    /** They would take each other's nodes for their own, and leave some running. */
+    @Test
+    void ofTwoPlaygroundsAtOnceOneStartsTheNodes() throws IOException, InterruptedException {
+        String port = String.valueOf(FreePorts.take());
+        var other =
+                new ProcessBuilder(
+                                Distribution.program("playground.sh").toString(),
+                                "--detach",
+                                "--port",
+                                port)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        try {
+            assertEquals(1, playground("--detach", "--port", port) + other.waitFor());
+            assertEquals(0, playground("--status", "--port", port));
+        } finally {
+            assertEquals(0, playground("--stop", "--port", port));
+        }
+    }
+
+    private static int playground(String... arguments) throws IOException, InterruptedException {
+        Path log = Distribution.home().resolveSibling("it").resolve("playground.log");
+        Files.createDirectories(log.getParent());
+        String[] command = new String[arguments.length + 1];
+        command[0] = Distribution.program("playground.sh").toString();
+        System.arraycopy(arguments, 0, command, 1, arguments.length);
+        var output = ProcessBuilder.Redirect.appendTo(log.toFile());
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output)
+                        .start();
+        if (!process.waitFor(50, TimeUnit.SECONDS)) {
+            process.destroy();
+            throw new AssertionError("the playground hangs; see " + log);
+        }
+        return process.exitValue();
+    }
+
+    private static Path archive() throws IOException {
+        try (var files = Files.list(Distribution.home().getParent())) {
+            return files.filter(file -> file.toString().endsWith(".tar.gz"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.deploy.membership;
+
+import io.quorate.client.KvClient;
+import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.GroupKeyspaces;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.RecordingWriter;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Twenty groups on real processes, under load, while nodes are killed, replaced and removed. */
+class GroupsIT {
+
+    private static final int GROUPS = 20;
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    private final Map<String, RecordingWriter> writers = new TreeMap<>();
+
+    @Test
+    @Timeout(600)
+    void noGroupLosesAnAcknowledgedWrite() {
+        try (var cluster = LocalCluster.started("groups", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            try {
+                create(client);
+                for (KvdProcess node : cluster.nodes()) {
+                    node.kill();
+                    node.awaitEnd();
+                    awaitWritesInAll();
+                    cluster.start(node);
+                    node.awaitReady();
+                    awaitLeads(node, client);
+                }
+                KvdProcess last = moveToOneNewNode(cluster, client);
+                writers.values().forEach(RecordingWriter::stop);
+                DataAssertions.assertHolds(writers, last);
+            } finally {
+                writers.values().forEach(RecordingWriter::close);
+            }
+        }
+    }
+
+    private void create(KvClient client) {
+        List<String> names = IntStream.range(0, GROUPS).mapToObj(i -> "space-" + i).toList();
+        for (String name : names.subList(0, GROUPS / 2)) GroupKeyspaces.create(client, name);
+        for (String name : names.subList(GROUPS / 2, GROUPS))
+            GroupKeyspaces.createWithOtherEngine(client, name);
+        for (String name : names) writers.put(name, new RecordingWriter(client.keyspace(name), 1));
+        awaitWritesInAll();
+    }
+
+    /** A node that has come back leads nothing until the others hand groups over. */
+    private static void awaitLeads(KvdProcess node, KvClient client) {
+        node.await(
+                DEADLINE,
+                "leads several groups",
+                () ->
+                        client.groups().listAsync(node.clientAddress()).join().groups().stream()
+                                        .filter(group -> group.leader().equals(node.id()))
+                                        .count()
+                                >= 2);
+    }
+
+    /** Each group needs the votes of the old nodes after group 1 has removed them. */
+    private KvdProcess moveToOneNewNode(LocalCluster cluster, KvClient client) {
+        List<KvdProcess> old = cluster.nodes();
+        KvdProcess fresh = cluster.joining("n4");
+        cluster.changeMembers("member", "remove", "n2", "n3");
+        cluster.awaitVoters(client, "n1");
+        cluster.changeMembers("member", "replace", "n1", fresh.member());
+        cluster.awaitVoters(client, "n4");
+        awaitWritesInAll();
+        old.forEach(KvdProcess::kill);
+        old.forEach(KvdProcess::awaitEnd);
+        return fresh;
+    }
+
+    private void awaitWritesInAll() {
+        writers.values().forEach(writer -> writer.awaitAcknowledged(2));
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorate.deploy.operations;
+
+import io.quorate.deploy.chaos.Polling;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Repeats assertions until they hold. */
+final class Eventually {
+
+    /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
+    private static final Duration DEADLINE = Duration.ofSeconds(90);
+
+    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+
+    private Eventually() {}
+
+    static void holds(Runnable assertions) {
+        get(
+                () -> {
+                    assertions.run();
+                    return true;
+                });
+    }
+
+    /** Throws the last failure if the deadline passes. A costly check is repeated less often. */
+    static <T> T get(Supplier<T> asserted) {
+        long end = System.nanoTime() + DEADLINE.toNanos();
+        while (true) {
+            long begun = System.nanoTime();
+            try {
+                return asserted.get();
+            } catch (AssertionError notYet) {
+                if (System.nanoTime() - end > 0) throw notYet;
+            }
+            long took = Math.min(System.nanoTime() - begun, 1_000_000_000);
+            Polling.sleep(PAUSE_MIN.plusNanos(took));
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.deploy.operations;
+
+import java.util.Locale;
+
+/** The table of the kinds of keyspaces. The cluster has one keyspace of each, under load. */
+enum KeyspaceKind {
+    GROUP_1(ConsistencyModel.REGISTER, "", 0),
+    RAFT(ConsistencyModel.REGISTER, "--group new --engine raft", 0),
+    PAXOS(ConsistencyModel.REGISTER, "--group new --engine paxos", 2),
+    SIBLINGS(ConsistencyModel.SIBLINGS, "--replication quorum --conflict siblings", 0),
+    LWW(ConsistencyModel.REGISTER, "--replication quorum --conflict lww", 0);
+
+    /** What a read of a key may show. */
+    final ConsistencyModel model;
+
+    /** The options of {@code kvctl keyspace create}. */
+    final String options;
+
+    /** What the operator sets for its group after a creation or a restore; 0 for nothing. */
+    final int writeQuorum;
+
+    KeyspaceKind(ConsistencyModel model, String options, int writeQuorum) {
+        this.model = model;
+        this.options = options;
+        this.writeQuorum = writeQuorum;
+    }
+
+    String keyspace() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    boolean isRing() {
+        return options.contains("--replication quorum");
+    }
+}

@@ -1,0 +1,304 @@
+package io.quorate.deploy.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.GroupStatus;
+import io.quorate.deploy.harness.ProgramResult;
+
+import tools.jackson.databind.JsonNode;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Follows docs/operating.md, and makes faults. Each method leaves a cluster without a fault. It
+ * waits only for what the manual tells an operator to wait for. For one thread.
+ */
+final class Operator {
+
+    private static final int OUTCOME_UNKNOWN = 4;
+
+    private final BalancedCluster cluster;
+    private final ClientLoad load;
+    private final StepChecks checks;
+    private final Random random;
+    private int backups;
+
+    Operator(BalancedCluster cluster, ClientLoad load, StepChecks checks, Random random) {
+        this.cluster = cluster;
+        this.load = load;
+        this.checks = checks;
+        this.random = random;
+    }
+
+    /** Starts the first members, and creates a keyspace of each kind. */
+    static void setUp(BalancedCluster cluster) {
+        cluster.bootstrap(Stream.generate(cluster::newId).limit(BalancedCluster.SIZE).toList());
+        for (KeyspaceKind kind : KeyspaceKind.values()) create(cluster, kind);
+    }
+
+    /** A new cluster refuses groups until its version has risen. */
+    private static void create(BalancedCluster cluster, KeyspaceKind kind) {
+        String create = "keyspace create " + kind.keyspace() + " " + kind.options;
+        Eventually.holds(
+                () -> {
+                    ProgramResult ended = cluster.kvctl(create + " -o json");
+                    if (!ended.err().contains("KEYSPACE_EXISTS")) ended.expect(0);
+                });
+        configure(cluster, kind);
+    }
+
+    private static void configure(BalancedCluster cluster, KeyspaceKind kind) {
+        if (kind.writeQuorum == 0) return;
+        int group = cluster.client.groups().of(kind.keyspace());
+        Eventually.holds(
+                () -> cluster.query("member write-quorum " + kind.writeQuorum + " " + group));
+    }
+
+    void add() {
+        OperatedMember added = cluster.provision(cluster.newId());
+        change("member add " + added.process().member());
+        join(added);
+    }
+
+    void remove() {
+        OperatedMember removed = drawVictim();
+        change("member remove " + removed.id + " --wait");
+        retire(removed);
+    }
+
+    void replace() {
+        replace(drawVictim());
+    }
+
+    private void replace(OperatedMember old) {
+        OperatedMember added = cluster.provision(cluster.newId());
+        change("member replace " + old.id + " " + added.process().member());
+        join(added);
+        retire(old);
+    }
+
+    private void join(OperatedMember added) {
+        added.addClusterFlags("--join=" + cluster.network.address() + "," + cluster.endpoints());
+        added.start();
+        added.process().awaitReady();
+        Eventually.holds(
+                () -> {
+                    JsonNode list = cluster.query("member list");
+                    assertEquals("settled", list.get("phase").asString(), list::toString);
+                });
+        cluster.addMember(added);
+    }
+
+    private void retire(OperatedMember removed) {
+        removed.stop();
+        cluster.discard(removed);
+        assertRefused("member add " + removed.process().member(), "UNFIT_CHANGE", removed.id);
+    }
+
+    void move() {
+        OperatedMember moved = drawVictim();
+        stopSafely(moved);
+        moved.move();
+        cluster.updateBalancer();
+        moved.start();
+        moved.process().awaitReady();
+        String address = moved.process().peerAddress();
+        Eventually.holds(
+                () -> {
+                    JsonNode list = cluster.query("member list");
+                    assertTrue(
+                            list.findValuesAsString("peer_address").contains(address),
+                            list::toString);
+                });
+    }
+
+    void rollingRestart() {
+        for (OperatedMember member : cluster.members()) {
+            stopSafely(member);
+            member.start();
+            member.process().awaitReady();
+        }
+    }
+
+    private void stopSafely(OperatedMember member) {
+        cluster.query("member can-stop --wait " + member.id);
+        member.stop();
+    }
+
+    /** The backup is saved under load. The clients then go on with the new cluster. */
+    void backUpAndRestore() {
+        load.onScratchKeys(
+                () -> {
+                    Path backup = saveBackup();
+                    load.paused(() -> restore(backup));
+                });
+        for (KeyspaceKind kind : KeyspaceKind.values()) configure(cluster, kind);
+    }
+
+    private Path saveBackup() {
+        Path backup = cluster.directory.resolve("backup-" + ++backups + ".qs");
+        ProgramResult saved =
+                cluster.kvctl("snapshot save --up-to-date --timeout 3m " + backup).expect(0);
+        assertTrue(saved.took().toMinutes() < 3, "the backup waited for a member that is away");
+        return backup;
+    }
+
+    private void restore(Path backup) {
+        List<String> ids = cluster.ids();
+        cluster.members().forEach(cluster::discard);
+        cluster.bootstrap(ids, "--restore-from=" + backup);
+    }
+
+    void recreateKeyspace() {
+        KeyspaceKind kind = draw(List.of(KeyspaceKind.values()));
+        String name = kind.keyspace();
+        System.out.println("  the keyspace is " + name);
+        assertRefused("keyspace create " + name + " " + kind.options, "KEYSPACE_EXISTS", name);
+        load.whileRecreated(
+                kind,
+                () -> {
+                    change("keyspace delete " + name);
+                    assertRefused("put key value --keyspace " + name, "KEYSPACE_NOT_FOUND", name);
+                    create(cluster, kind);
+                });
+    }
+
+    void kill() {
+        OperatedMember victim = drawVictim();
+        victim.kill();
+        load.excuseCallsUnderWay();
+        checkDuringFault(victim, MemberCondition.DOWN);
+        assertRefusalsWithout(victim);
+        saveBackup();
+        victim.start();
+        victim.process().awaitReady();
+        victim.condition = MemberCondition.SOUND;
+    }
+
+    /** The member comes back on an empty disk, as under systemd, and is then replaced. */
+    void loseDisk() {
+        OperatedMember victim = drawVictim();
+        victim.kill();
+        load.excuseCallsUnderWay();
+        victim.disk.wipe();
+        victim.start();
+        checkDuringFault(victim, MemberCondition.REFUSED);
+        assertRefusalsWithout(victim);
+        ProgramResult refused =
+                BalancedCluster.kvctlAt(
+                        victim.process().clientAddress(), "put key value --timeout 2s");
+        assertTrue(refused.err().contains("data directory"), refused::toString);
+        saveBackup();
+        replace(victim);
+    }
+
+    void fillDisk() {
+        OperatedMember victim = drawVictim();
+        victim.disk.fill();
+        checkDuringFault(victim, MemberCondition.FULL);
+        victim.disk.free();
+        victim.condition = MemberCondition.SOUND;
+    }
+
+    void hangDisk() {
+        OperatedMember victim = drawVictim();
+        victim.disk.hang(victim.process().pid());
+        checkDuringFault(victim, MemberCondition.HUNG);
+        victim.disk.resume();
+        victim.condition = MemberCondition.SOUND;
+    }
+
+    /** The manual promises that every keyspace serves without any one member. */
+    private void checkDuringFault(OperatedMember victim, MemberCondition condition) {
+        victim.condition = condition;
+        checks.all();
+        assertNoOtherCanStop(victim);
+    }
+
+    /** An election under the small write quorum needs all voters but one. */
+    private void assertNoOtherCanStop(OperatedMember victim) {
+        String other = draw(othersThan(victim));
+        Eventually.holds(
+                () -> {
+                    ProgramResult ended = cluster.kvctl("member can-stop " + other).expect(1);
+                    assertTrue(
+                            ended.text()
+                                    .lines()
+                                    .anyMatch(
+                                            row ->
+                                                    row.contains(KeyspaceKind.PAXOS.keyspace())
+                                                            && row.contains(victim.id)),
+                            ended::toString);
+                });
+    }
+
+    private List<String> othersThan(OperatedMember victim) {
+        return cluster.ids().stream().filter(id -> !id.equals(victim.id)).toList();
+    }
+
+    /** What needs a member that does no work is refused, for that reason. */
+    private void assertRefusalsWithout(OperatedMember victim) {
+        List<String> others = othersThan(victim);
+        String allButOne = String.join(" ", others.subList(1, others.size()));
+        assertRefused("member remove " + allButOne, "WOULD_LOSE_QUORUM", "");
+        for (KeyspaceKind ring :
+                Arrays.stream(KeyspaceKind.values()).filter(KeyspaceKind::isRing).toList()) {
+            if (!replicas(ring).contains(victim.id)) continue;
+            String put = "put key value --w 3 --timeout 2s --keyspace " + ring.keyspace();
+            Eventually.holds(() -> assertRefused(put, "TOO_FEW_REPLICAS", ""));
+        }
+    }
+
+    /**
+     * The leader or a replica of a drawn keyspace. One client of the load is then connected to it.
+     */
+    private OperatedMember drawVictim() {
+        KeyspaceKind kind = draw(List.of(KeyspaceKind.values()));
+        int place = random.nextInt(ConsistencyModel.COPIES);
+        OperatedMember victim =
+                cluster.member(kind.isRing() ? replicas(kind).get(place) : leader(kind));
+        System.out.println("  the member is " + victim.id + ", of " + kind.keyspace());
+        load.reconnectOne(() -> cluster.network.prefer(victim.process().clientAddress()));
+        return victim;
+    }
+
+    private List<String> replicas(KeyspaceKind ring) {
+        return cluster.ring(ring).replicas().stream().sorted().toList();
+    }
+
+    private String leader(KeyspaceKind kind) {
+        return Eventually.get(
+                () -> {
+                    GroupStatus group = cluster.group(kind);
+                    assertTrue(cluster.ids().contains(group.leader()), group::toString);
+                    return group.leader();
+                });
+    }
+
+    private <T> T draw(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** An election may leave the outcome unknown. The second attempt may then find it done. */
+    private void change(String command) {
+        ProgramResult ended = cluster.kvctl(command);
+        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
+        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = cluster.kvctl(command);
+    }
+
+    private void assertRefused(String command, String reason, String words) {
+        ProgramResult ended = cluster.kvctl(command + " -o json");
+        String facts = "kvctl " + command + ": " + ended;
+        assertNotEquals(0, ended.exitCode(), facts);
+        JsonNode error = BalancedCluster.json(ended.err()).get("error");
+        assertEquals(reason, error.get("reason").asString(), facts);
+        assertEquals("NOT_DONE", error.get("outcome").asString(), facts);
+        assertTrue(error.get("facts").asString().contains(words), facts);
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.deploy.operations;
+
+import io.quorate.client.core.Reason;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** The table of what operators do, and of the single faults that they meet. */
+@SuppressWarnings("ImmutableEnumChecker")
+enum Procedure {
+    ADD(Operator::add),
+    REMOVE(Operator::remove),
+    REPLACE(Operator::replace),
+    MOVE(Operator::move),
+    ROLLING_RESTART(Operator::rollingRestart),
+    RESTORE(Operator::backUpAndRestore, Reason.WRONG_CLUSTER),
+    RECREATE(Operator::recreateKeyspace, Reason.KEYSPACE_NOT_FOUND),
+    KILL(Operator::kill),
+    LOST_DISK(Operator::loseDisk),
+    FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
+    HUNG_DISK(Operator::hangDisk);
+
+    final Consumer<Operator> procedure;
+
+    /** The reasons of failed calls that can be true only during this operation. */
+    final List<Reason> reasons;
+
+    Procedure(Consumer<Operator> procedure, Reason... reasons) {
+        this.procedure = procedure;
+        this.reasons = List.of(reasons);
+    }
+
+    static Procedure named(String name) {
+        return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    /** No operation comes twice before all have come. So a cluster keeps four to six members. */
+    static List<Procedure> draw(Random random, int steps) {
+        List<Procedure> drawn = new ArrayList<>();
+        while (drawn.size() < steps) {
+            List<Procedure> all = new ArrayList<>(List.of(values()));
+            Collections.shuffle(all, random);
+            drawn.addAll(all);
+        }
+        return List.copyOf(drawn.subList(0, steps));
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

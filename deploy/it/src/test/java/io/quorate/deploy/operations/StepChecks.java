@@ -1,0 +1,193 @@
+package io.quorate.deploy.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.GroupStatus;
+import io.quorate.client.Ring;
+import io.quorate.deploy.harness.LoadThrottle;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.operations.Alerts.Alert;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What must hold after each step, and while a fault lasts. At most one member is faulty. A report
+ * may take its time to become true, but has to. For one thread.
+ */
+final class StepChecks implements AutoCloseable {
+
+    private static final String NO_SPARE = "NoSpareMember";
+
+    private final BalancedCluster cluster;
+    private final ClientLoad load;
+    private final PageReader http = new PageReader();
+    private final Alerts alerts = new Alerts(http);
+
+    StepChecks(BalancedCluster cluster, ClientLoad load) {
+        this.cluster = cluster;
+        this.load = load;
+    }
+
+    void all() {
+        load.awaitService();
+        load.audit();
+        LoadThrottle.during(
+                () -> {
+                    Eventually.holds(this::placement);
+                    Eventually.holds(this::readyz);
+                    Eventually.holds(this::health);
+                    Eventually.holds(this::alerts);
+                });
+        load.paused(() -> cluster.network.withFirewallOpen(this::fromInside));
+    }
+
+    private void fromInside() {
+        faultyMember().ifPresent(member -> Eventually.holds(() -> causeInHealth(member)));
+        Eventually.holds(this::console);
+    }
+
+    private Optional<OperatedMember> faultyMember() {
+        return cluster.members().stream()
+                .filter(it -> it.condition != MemberCondition.SOUND)
+                .findAny();
+    }
+
+    /** Each group has exactly the members as its voters, and each ring has all its replicas. */
+    private void placement() {
+        List<String> ids = cluster.ids().stream().sorted().toList();
+        for (KeyspaceKind kind : KeyspaceKind.values()) {
+            if (kind.isRing()) {
+                Ring ring = cluster.ring(kind);
+                boolean isSettled = ring.joining().isEmpty() && ring.leaving().isEmpty();
+                boolean isWhole =
+                        ring.replicas().size() == ConsistencyModel.COPIES
+                                && ids.containsAll(ring.replicas());
+                assertTrue(isSettled && isWhole, () -> "the members are " + ids + ": " + ring);
+            } else {
+                GroupStatus group = cluster.group(kind);
+                assertEquals(ids, group.voters().stream().sorted().toList(), group::toString);
+                if (kind.writeQuorum > 0)
+                    assertEquals(kind.writeQuorum, writeQuorum(group), "the write quorum");
+            }
+        }
+    }
+
+    private int writeQuorum(GroupStatus group) {
+        return cluster.client
+                .inGroup(group.number())
+                .atMember(healthyMember().id)
+                .statusAsync(cluster.network.address())
+                .join()
+                .writeQuorum();
+    }
+
+    private OperatedMember healthyMember() {
+        return cluster.members().stream()
+                .filter(it -> it.condition == MemberCondition.SOUND)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void readyz() {
+        for (OperatedMember member : cluster.members()) {
+            String response = http.get(member, "/readyz").toString();
+            assertTrue(
+                    response.matches(member.condition.readyz),
+                    () -> "%s is %s. /readyz: %s".formatted(member.id, member.condition, response));
+        }
+    }
+
+    /** It blames the faulty member, and no other. Returns its problems. */
+    private List<String> health() {
+        ProgramResult ended = cluster.kvctl("health --all -o json");
+        assertEquals(
+                faultyMember().isPresent() ? 1 : 0, ended.exitCode(), () -> "health: " + ended);
+        JsonNode health = BalancedCluster.json(ended.text());
+        String verdict = faultyMember().isPresent() ? "degraded" : "healthy";
+        assertEquals(verdict, health.get("health").asString(), ended::text);
+        List<String> problems = BalancedCluster.texts(health.get("problems"));
+        for (String problem : problems) {
+            assertTrue(
+                    problem.matches(".*\\b" + faultyMember().orElseThrow().id + "\\b.*"),
+                    ended::text);
+        }
+        return problems;
+    }
+
+    /** No member forwards to one that it refuses, so the cause needs the member's own address. */
+    private void causeInHealth(OperatedMember member) {
+        List<String> problems = health();
+        assertTrue(
+                problems.contains(member.id + " " + member.condition.health),
+                () -> "%s is %s. health: %s".formatted(member.id, member.condition, problems));
+    }
+
+    private void alerts() {
+        List<Alert> firing = alerts.firing(cluster);
+        if (faultyMember().isEmpty()) {
+            assertEquals(List.of(), firing, "alerts of a sound cluster");
+            return;
+        }
+        OperatedMember member = faultyMember().orElseThrow();
+        MemberCondition condition = member.condition;
+        String facts = "%s is %s. Alerts: %s".formatted(member.id, condition, firing);
+        assertTrue(firing.contains(new Alert(condition.alert, member.id)), facts);
+        int members = cluster.members().size();
+        boolean hasNoSpare = members - 1 == members / 2 + 1;
+        assertEquals(hasNoSpare, firing.contains(new Alert(NO_SPARE, "")), facts);
+        for (Alert alert : firing) {
+            assertTrue(
+                    List.of(condition.alert, NO_SPARE).contains(alert.name())
+                            || condition.trueAlerts.contains(alert.name())
+                            || MemberCondition.ALERTS_OF_ALL.contains(alert.name()),
+                    alert + " is false. " + facts);
+        }
+    }
+
+    /** The data from which the console of a healthy member draws its page. */
+    private void console() {
+        OperatedMember asked = healthyMember();
+        String event = http.firstLine(asked, "/console/events").toString();
+        assertTrue(event.startsWith("200 data: "), "the console of " + asked.id + ": " + event);
+        JsonNode data = BalancedCluster.json(event.substring(event.indexOf('{')));
+
+        List<JsonNode> rows = data.get("members").valueStream().toList();
+        assertEquals(
+                cluster.ids().stream().sorted().toList(),
+                rows.stream().map(row -> row.get("id").asString()).sorted().toList(),
+                "the members in the console");
+        for (JsonNode row : rows) {
+            MemberCondition condition = cluster.member(row.get("id").asString()).condition;
+            assertTrue(
+                    Pattern.compile(condition.console).matcher(row.toString()).find(),
+                    () -> "a member is " + condition + ". The console: " + row);
+        }
+        assertEquals(0, data.at("/groups/leaderless").asInt(), "groups without a leader");
+        assertEquals(
+                Arrays.stream(KeyspaceKind.values())
+                        .filter(KeyspaceKind::isRing)
+                        .map(KeyspaceKind::keyspace)
+                        .sorted()
+                        .toList(),
+                data.get("rings").findValuesAsString("keyspace").stream().sorted().toList(),
+                "the rings in the console");
+        for (JsonNode ring : data.get("rings")) {
+            List<String> replicas = ring.get("replicas").findValuesAsString("id");
+            assertTrue(
+                    replicas.size() == ConsistencyModel.COPIES
+                            && cluster.ids().containsAll(replicas),
+                    () -> "a ring in the console: " + ring);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorate.deploy.service;
+
+import io.quorate.deploy.harness.EtcdProcess;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.RunningProgram;
+import io.quorate.deploy.harness.SystemCommands;
+import io.quorate.testkit.process.FreePorts;
+import io.quorate.testkit.process.Orphans;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Kubernetes' own API server on loopback, with the controllers of StatefulSets and
+ * PodDisruptionBudgets. It has no kubelet, so no container runs.
+ */
+final class ControlPlane implements AutoCloseable {
+
+    private static final String KUBECONFIG =
+            """
+            apiVersion: v1
+            kind: Config
+            current-context: test
+            contexts: [{name: test, context: {cluster: test, user: test}}]
+            clusters: [{name: test, cluster: {server: "%s", certificate-authority: "%s"}}]
+            users: [{name: test, user: {token: "%s"}}]
+            """;
+
+    private final Path directory;
+    private final Path kubeconfig;
+    private final List<Process> processes = new ArrayList<>();
+
+    ControlPlane(Path directory) {
+        this.directory = directory;
+        kubeconfig = directory.resolve("kubeconfig");
+    }
+
+    /** Returns at once. */
+    void startApiServer(EtcdProcess etcd) throws IOException {
+        int port = FreePorts.take();
+        String server = "https://127.0.0.1:" + port;
+        String token = UUID.randomUUID().toString();
+        Path tokens = Files.writeString(directory.resolve("tokens"), token + ",a,a,system:masters");
+        Path key = directory.resolve("accounts.key");
+        SystemCommands.run(
+                RequiredTools.find("openssl", "openssl").toString(),
+                "genrsa",
+                "-out",
+                key.toString());
+        Path certificate = directory.resolve("apiserver.crt");
+        Files.writeString(kubeconfig, KUBECONFIG.formatted(server, certificate, token));
+        start(
+                "kube-apiserver",
+                "--etcd-servers=http://" + etcd.address(),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--external-hostname=127.0.0.1",
+                "--secure-port=" + port,
+                "--endpoint-reconciler-type=none",
+                "--cert-dir=" + directory,
+                "--token-auth-file=" + tokens,
+                "--authorization-mode=RBAC",
+                "--service-account-issuer=" + server,
+                "--service-account-key-file=" + key,
+                "--service-account-signing-key-file=" + key,
+                "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection");
+    }
+
+    /** The API server must be ready. */
+    void startControllers() throws IOException {
+        start(
+                "kube-controller-manager",
+                "--kubeconfig=" + kubeconfig,
+                "--controllers=statefulset,disruption",
+                "--leader-elect=false",
+                "--secure-port=0");
+    }
+
+    private void start(String program, String... flags) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program(program).toString()));
+        command.addAll(List.of(flags));
+        Process process =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(directory.resolve(program + ".log").toFile())
+                        .start();
+        Orphans.watch(process);
+        processes.add(process);
+    }
+
+    /**
+     * Starts a script in which {@code kubectl} reaches this server, and its {@code exec} does
+     * nothing.
+     */
+    RunningProgram start(String script) {
+        RequiredTools.find("jq", "jq");
+        var variables = Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", directory.toString());
+        String kubectl = "kubectl() { [[ $1 == exec ]] || '" + program("kubectl") + "' \"$@\"; }\n";
+        return RunningProgram.start(
+                "/bin/bash", variables, new byte[0], "-eo", "pipefail", "-c", kubectl + script);
+    }
+
+    private static Path program(String name) {
+        Path path = Path.of(System.getenv().getOrDefault("K8S_BIN", "/usr/local/bin"), name);
+        RequiredTools.require(Files.isExecutable(path), name + " in K8S_BIN (.ci/run installs it)");
+        return path;
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}

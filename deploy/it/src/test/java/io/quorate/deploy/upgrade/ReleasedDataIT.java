@@ -1,0 +1,149 @@
+package io.quorate.deploy.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.InProcessKvctl;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.NodeEnvironment;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.ReleasedDistribution;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.RunsAlone;
+import io.quorate.deploy.harness.SystemCommands;
+
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Opens what three nodes of each release left after {@code kill -9}. An archive also has that
+ * release's answers, a session's token and a backup. The nodes need the ports that their log names.
+ */
+@RunsAlone
+@Timeout(300)
+class ReleasedDataIT {
+
+    /** The keyspaces in the data of each release. */
+    private static final Map<String, List<String>> KEYSPACES =
+            Map.of(
+                    ReleasedDistribution.FIRST,
+                    List.of("default", "orders"),
+                    ReleasedDistribution.SECOND,
+                    List.of("default", "orders", "ledger", "votes", "carts", "prefs"));
+
+    private Path released;
+
+    private void unpack(String release) {
+        RequiredTools.find("xz", "xz-utils");
+        released = Distribution.freshDirectory("released-data");
+        Path archive =
+                Distribution.project()
+                        .resolve("deploy/it/src/test/released/data-" + release + ".tar.xz");
+        SystemCommands.run(
+                "tar", "--no-same-owner", "-xf", archive.toString(), "-C", released.toString());
+    }
+
+    private NodeEnvironment placeOf(int member) {
+        int ports = 23_100 + 10 * member;
+        Path data = released.resolve("n" + member);
+        return new NodeEnvironment(
+                "127.0.0.1",
+                ports + 1,
+                ports + 2,
+                ports + 3,
+                List.of(),
+                Map.of(),
+                Optional.of(data));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ReleasedDistribution.FIRST + ", since, today",
+        ReleasedDistribution.SECOND + ", greeting, hello again"
+    })
+    void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(
+            String release, String key, String value) throws IOException {
+        unpack(release);
+        List<NodeEnvironment> places = IntStream.rangeClosed(1, 3).mapToObj(this::placeOf).toList();
+        try (var cluster = LocalCluster.startedAt("released", places, "--engine", "raft")) {
+            assertResponses(release, cluster, Long.MAX_VALUE);
+            String session = released.resolve("session").toString();
+            assertEquals(value + "\n", cluster.kvctl(0, "--session", session, "get", key).text());
+
+            oldKvctl(release, cluster, "put", "--session", session, key, "now").expect(0);
+            assertEquals(
+                    "now\n", oldKvctl(release, cluster, "get", "--session", session, key).text());
+            cluster.kvctl(0, "keyspace", "create", "apart", "--group", "new");
+            ProgramResult refused =
+                    oldKvctl(
+                                    ReleasedDistribution.FIRST,
+                                    cluster,
+                                    "--keyspace",
+                                    "apart",
+                                    "put",
+                                    "k",
+                                    "v")
+                            .expect(1);
+            assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
+        }
+    }
+
+    /** The first release wrote more keys after its backup of revision 36. */
+    @ParameterizedTest
+    @CsvSource({
+        ReleasedDistribution.FIRST + ", 1, 36",
+        ReleasedDistribution.SECOND + ", 3, " + Long.MAX_VALUE
+    })
+    void itsBackupIsRestored(String release, int members, long lastRevision) throws IOException {
+        unpack(release);
+        try (var cluster = LocalCluster.of("released-backup", members)) {
+            for (KvdProcess node : cluster.nodes()) {
+                cluster.start(node, "--restore-from", released.resolve("backup.qs").toString());
+            }
+            cluster.nodes().forEach(KvdProcess::awaitReady);
+            assertResponses(release, cluster, lastRevision);
+        }
+    }
+
+    private void assertResponses(String release, LocalCluster cluster, long lastRevision)
+            throws IOException {
+        for (String keyspace : KEYSPACES.get(release)) {
+            String file = (keyspace.equals("default") ? "all" : keyspace) + ".json";
+            String response =
+                    Files.readAllLines(released.resolve(file)).stream()
+                            .filter(line -> modRevision(line) <= lastRevision)
+                            .collect(Collectors.joining("\n", "", "\n"));
+            for (KvdProcess node : cluster.nodes()) {
+                assertEquals(response, range(node, keyspace), keyspace + " at " + node.id());
+            }
+        }
+    }
+
+    private static long modRevision(String json) {
+        return Long.parseLong(json.replaceFirst(".*\"mod_revision\":(\\d+).*", "$1"));
+    }
+
+    private static String range(KvdProcess node, String keyspace) {
+        String[] words = {"--keyspace", keyspace, "range", "--prefix", "", "-o", "json"};
+        return InProcessKvctl.kvctl(node.clientAddress(), words).expect(0).text();
+    }
+
+    private static ProgramResult oldKvctl(
+            String release, LocalCluster cluster, String... arguments) {
+        Path kvctl = Distribution.program(ReleasedDistribution.home(release), "kvctl");
+        var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints());
+        return ProgramResult.run(kvctl.toString(), variables, new byte[0], arguments);
+    }
+}

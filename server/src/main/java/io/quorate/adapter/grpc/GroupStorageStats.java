@@ -1,0 +1,17 @@
+package io.quorate.adapter.grpc;
+
+/** Disk statistics of one group. Any thread may read them, and that is quick. */
+public interface GroupStorageStats {
+
+    /** The first index that the journal holds. */
+    long journalFirstIndex();
+
+    /** Bytes of the journal's files. */
+    long journalBytes();
+
+    /** About how long the journal currently takes to fsync a batch, in microseconds. */
+    long journalSyncMicros();
+
+    /** Bytes of the store's files. */
+    long storeBytes();
+}

@@ -1,0 +1,210 @@
+package io.quorate.adapter.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.KeyspaceErrors;
+import io.quorate.adapter.grpc.call.WireKeys;
+import io.quorate.adapter.grpc.dynamo.RingKeyspaceService;
+import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.replica.api.Failure;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Places and describes the keyspaces that live outside group 1, in a group or ring of their own. On
+ * the loop.
+ */
+final class KeyspacePlacement {
+
+    /** How long the response to a deletion waits for group 1 to free the name. */
+    private static final long NAME_RELEASE_SECONDS_MAX = 2;
+
+    private final EventLoop loop;
+    private final ServedGroup group;
+    private final LocalGroups localGroups;
+    private final GrpcErrors failures;
+    private final PeerDirectory peers;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    /** The creations that are proposed and not answered. */
+    private int pendingCreations;
+
+    KeyspacePlacement(
+            EventLoop loop,
+            ServedGroup group,
+            LocalGroups localGroups,
+            GrpcErrors failures,
+            PeerDirectory peers) {
+        this.peers = peers;
+        this.loop = loop;
+        this.group = group;
+        this.localGroups = localGroups;
+        this.failures = failures;
+    }
+
+    /**
+     * The members on which a new group or ring is placed. Throws the call's status if none can be
+     * placed now.
+     */
+    Members placementMembers() {
+        if (group.state().clusterVersion() < ClusterVersion.WITH_GROUPS) {
+            throw GrpcErrors.unsupported(
+                    "this needs cluster version "
+                            + ClusterVersion.WITH_GROUPS
+                            + ", which comes when all members are upgraded and connected;"
+                            + " not done");
+        }
+        Members members = group.engineView().members();
+        if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
+        return Members.settled(members.target().voters(), members.target().learners());
+    }
+
+    /**
+     * Reserves capacity for a new group or ring until its call is answered. Throws the call's
+     * status if the limits of a member leave none, because each member holds every group and ring.
+     */
+    <T> StreamObserver<T> reserveCapacity(String name, StreamObserver<T> call) {
+        if (group.state().keyspaces().named(name).isPresent()) return call;
+        int stores = 1 + group.state().directory().locations().size() + pendingCreations;
+        for (NodeId member : group.engineView().members().ids()) {
+            int max = peers.storesMax(member);
+            if (stores >= max && max <= Directory.LOCATIONS_MAX)
+                throw KeyspaceErrors.openFileLimit(member, max - 1);
+        }
+        pendingCreations++;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T created) {
+                pendingCreations--;
+                Responses.send(call, created);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                pendingCreations--;
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    Zones zones() {
+        return localGroups.zones();
+    }
+
+    /**
+     * The engine with this name, or that of this group. Throws the call's status if it is unknown.
+     */
+    EngineKind engine(String word) {
+        if (word.isEmpty()) return group.engine();
+        List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
+        return EngineKind.named(word)
+                .orElseThrow(
+                        () ->
+                                GrpcErrors.invalid(
+                                        "the engine is none of " + String.join(", ", all)));
+    }
+
+    /** The quorum keyspace with this name, if this is group 1, which deletes those. */
+    Optional<Keyspace> quorumKeyspace(String name) {
+        return localGroups
+                .directory()
+                .named(name)
+                .filter(home -> group.id().isFirst() && home.ring().isPresent())
+                .map(KeyspaceLocation::keyspace);
+    }
+
+    /** The wire form of a keyspace of this group's state. */
+    io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
+        var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
+        for (ServedRing held : localGroups.rings()) {
+            if (held.keyspace().id() == keyspace.id()) return RingKeyspaceService.toWire(held);
+        }
+        group.state()
+                .directory()
+                .named(keyspace.name())
+                .flatMap(KeyspaceLocation::ring)
+                .map(RingKeyspaceService::toWire)
+                .ifPresent(plain::setRing);
+        return plain.build();
+    }
+
+    /** The group that holds the keys of a keyspace of this group's state. */
+    private GroupId groupOf(Keyspace keyspace) {
+        return group.state()
+                .directory()
+                .named(keyspace.name())
+                .map(KeyspaceLocation::group)
+                .orElse(group.id());
+    }
+
+    /** All keyspaces of group 1's state, each as this node's replica of its own group knows it. */
+    List<Keyspace> keyspaces() {
+        Map<GroupId, ServedGroup> held =
+                localGroups.groups().stream()
+                        .collect(Collectors.toMap(ServedGroup::id, each -> each));
+        return group.state().keyspaces().all().stream()
+                .flatMap(
+                        listed ->
+                                held
+                                        .getOrDefault(groupOf(listed), group)
+                                        .state()
+                                        .keyspaces()
+                                        .named(listed.name())
+                                        .stream())
+                .toList();
+    }
+
+    /**
+     * Delays the response to a deletion until the name is free, so that the caller can use it
+     * again.
+     */
+    <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
+        if (group.id().isFirst()) return call;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T deleted) {
+                var _ = end.thenRun(() -> Responses.send(call, deleted));
+                var _ =
+                        loop.schedule(
+                                KeyspacePlacement.this::ended,
+                                NAME_RELEASE_SECONDS_MAX,
+                                TimeUnit.SECONDS);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    /** This node no longer serves the group. */
+    void ended() {
+        end.complete(null);
+    }
+}

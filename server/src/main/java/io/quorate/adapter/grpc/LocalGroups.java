@@ -1,0 +1,33 @@
+package io.quorate.adapter.grpc;
+
+import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+
+import java.util.List;
+
+/** What services know about all groups of this node. Called on the loop. */
+public interface LocalGroups {
+
+    /** The newest directory that this node has seen. */
+    Directory directory();
+
+    /** The members' zones, as far as this node knows them. */
+    Zones zones();
+
+    /** What is wrong with this node, each as the words that follow its name in a sentence. */
+    List<String> problems();
+
+    /** The consensus groups that this node holds, ascending. */
+    List<ServedGroup> groups();
+
+    /** The rings that this node holds, ascending. */
+    List<ServedRing> rings();
+
+    /** Whether this node's disk takes writes. */
+    boolean canWrite();
+
+    /** Whether every group has completed the last change of the cluster's members. */
+    boolean haveSyncedMembers(Members cluster);
+}

@@ -1,0 +1,34 @@
+package io.quorate.adapter.grpc;
+
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.snapshot.ByteRateLimiter;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the services of all groups share.
+ *
+ * @param pool reads ranges; must not be the loop
+ * @param backups the rate for all clients that save snapshots
+ * @param calls is notified of the calls that clients make
+ * @param pausedNanos how long the input that the loop reads now may have waited, because the loop
+ *     was paused
+ * @param refusal why this node refuses every request, if it does
+ */
+public record ServiceContext(
+        EventLoop loop,
+        GrpcPeers links,
+        LocalGroups localGroups,
+        CallMemory memory,
+        Executor pool,
+        ByteRateLimiter backups,
+        CallListener calls,
+        LongSupplier pausedNanos,
+        Supplier<Optional<Failure>> refusal) {}

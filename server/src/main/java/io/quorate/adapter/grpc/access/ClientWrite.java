@@ -1,0 +1,49 @@
+package io.quorate.adapter.grpc.access;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.RejectionErrors;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A client's write, with the functions that build its response.
+ *
+ * @param command the valid command, with the client's sequence number if the request has one
+ * @param matches whether an outcome has the form of this write's
+ * @param response makes the response when the command is done
+ * @param receipt makes the header for an error that says that the write was done before
+ */
+public record ClientWrite<T>(
+        Command command,
+        Predicate<Outcome> matches,
+        BiFunction<Outcome, ReplicaPosition, T> response,
+        Function<ReplicaPosition, ResponseHeader> receipt) {
+
+    /**
+     * The outcome to report. The state knows a repeated write only by a checksum, so it may give
+     * the outcome of another write that had the same sequence number.
+     */
+    public Outcome validate(Outcome outcome) {
+        return command instanceof Command.Once once
+                        && !(outcome instanceof Outcome.Refused)
+                        && !matches.test(outcome)
+                ? new Outcome.Refused(new Rejection.SequenceReused(once.sequence()))
+                : outcome;
+    }
+
+    /** Translates the state machine's rejection to the status for the caller. */
+    public StatusRuntimeException refusal(
+            Rejection objection, ReplicaPosition position, CallListener calls) {
+        StatusRuntimeException status = RejectionErrors.status(objection, calls);
+        return GrpcErrors.withReceipt(status, () -> receipt.apply(position));
+    }
+}

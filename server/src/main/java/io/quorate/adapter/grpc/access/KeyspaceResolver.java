@@ -1,0 +1,264 @@
+package io.quorate.adapter.grpc.access;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.KeyspaceErrors;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Resolves keyspace names in the state that this node has applied. If the node does not know a
+ * name, it may only be behind. So the name is unknown only when a linearizable read has not found
+ * it either. On the loop.
+ */
+public final class KeyspaceResolver {
+
+    /** A number that no keyspace has. The state machine refuses every command for it. */
+    private static final int NONE = 0;
+
+    /** Reads in a keyspace. */
+    public interface KeyspaceReader {
+        /** Called when the state is as current as requested, and the keyspace exists in it. */
+        void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
+    }
+
+    private enum Attempt {
+        FIRST,
+        ONCE_CONFIRMED
+    }
+
+    private final Consumer<ReplicaInput> arrivals;
+    private final GrpcErrors failures;
+    private final Function<String, Optional<Keyspace>> applied;
+    private final Supplier<Directory> directory;
+
+    /** For a group that knows no keyspaces but its own. */
+    public KeyspaceResolver(
+            Consumer<ReplicaInput> arrivals,
+            GrpcErrors failures,
+            Function<String, Optional<Keyspace>> applied) {
+        this(arrivals, failures, applied, () -> Directory.EMPTY);
+    }
+
+    /**
+     * @param arrivals takes the requests to the replica
+     * @param applied finds a keyspace whose keys are in the applied state
+     * @param directory knows where other keyspaces live
+     */
+    public KeyspaceResolver(
+            Consumer<ReplicaInput> arrivals,
+            GrpcErrors failures,
+            Function<String, Optional<Keyspace>> applied,
+            Supplier<Directory> directory) {
+        this.arrivals = arrivals;
+        this.failures = failures;
+        this.applied = applied;
+        this.directory = directory;
+    }
+
+    /** The same names, and further ones that this group is responsible for. */
+    public KeyspaceResolver with(Function<String, Optional<Keyspace>> others) {
+        return new KeyspaceResolver(
+                arrivals,
+                failures,
+                name -> applied.apply(name).or(() -> others.apply(name)),
+                directory);
+    }
+
+    private static boolean isDefault(String name) {
+        return name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
+    }
+
+    /** The live keyspace with this name in the applied state. */
+    public Optional<Integer> find(String name) {
+        if (!isDefault(name)) return applied.apply(name).map(Keyspace::id);
+        return failures.group().isFirst() ? Optional.of(Keyspaces.DEFAULT) : Optional.empty();
+    }
+
+    /**
+     * The keyspace of a fence. If there is none with this name, a number with which no lock is
+     * held. Throws the call's status if it is not in this group.
+     */
+    public int ofFence(String name) {
+        Optional<Integer> here = find(name);
+        if (here.isPresent()) return here.get();
+        if (failures.group().isFirst() && route(name).isEmpty()) return NONE;
+        throw KeyspaceErrors.fenceInOtherGroup();
+    }
+
+    private Optional<StatusRuntimeException> route(String name) {
+        return directory.get().named(name).map(KeyspaceErrors::inOtherGroup);
+    }
+
+    private StatusRuntimeException notHere(String name) {
+        return route(name).orElseGet(() -> KeyspaceErrors.notFound(name));
+    }
+
+    /**
+     * While group 1 cannot confirm a route, clients get the last known one, so other groups go on.
+     * It is marked, because another member may know better.
+     */
+    private Consumer<Failure> routeOrFail(String name, FailureCallback caller) {
+        return why ->
+                directory
+                        .get()
+                        .named(name)
+                        .map(KeyspaceErrors::lastKnownIn)
+                        .ifPresentOrElse(caller::refused, () -> caller.failed(why));
+    }
+
+    /**
+     * A read of a keyspace that lives elsewhere may fail for what it asks of group 1's revisions.
+     */
+    private Consumer<Failure> confirmOrFail(String name, FailureCallback caller) {
+        return why -> {
+            if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
+            else caller.failed(why);
+        };
+    }
+
+    /** Whether this node knows the keyspaces of a write and of its fence. */
+    boolean knows(RequestContext write) {
+        return ofWrite(write).isPresent();
+    }
+
+    /** The keyspace of a write, if this node knows it. */
+    public Optional<Integer> ofWrite(RequestContext write) {
+        boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
+        return knowsFence ? find(write.getKeyspace()) : Optional.empty();
+    }
+
+    /**
+     * Finds the keyspace of a write. The write stays with this keyspace, even if the name later
+     * means another one.
+     *
+     * @param then may throw the call's status
+     */
+    public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = ofWrite(write);
+        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(write.getKeyspace(), call, then);
+    }
+
+    /**
+     * Finds a keyspace by its name. The caller stays with it, even if the name later means another
+     * one.
+     *
+     * @param then may throw the call's status
+     */
+    public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = find(name);
+        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(name, call, then);
+    }
+
+    private void resolveOnceConfirmed(String name, StreamObserver<?> call, IntConsumer then) {
+        confirm(
+                name,
+                FailureCallback.of(call, failures),
+                keyspace -> Responses.checked(call, () -> then.accept(keyspace)));
+    }
+
+    /**
+     * Reads in a keyspace. The name is looked up in the same state that is read.
+     *
+     * @param request makes the read request for the replica
+     */
+    public void read(
+            Function<ReadCallback, ReplicaInput.Request> request,
+            String name,
+            FailureCallback caller,
+            KeyspaceReader then) {
+        read(request, name, caller, then, Attempt.FIRST);
+    }
+
+    private void read(
+            Function<ReadCallback, ReplicaInput.Request> request,
+            String name,
+            FailureCallback caller,
+            KeyspaceReader then,
+            Attempt attempt) {
+        arrivals.accept(
+                request.apply(
+                        callback(
+                                confirmOrFail(name, caller),
+                                (state, position) ->
+                                        find(name)
+                                                .ifPresentOrElse(
+                                                        id -> then.serve(state, position, id),
+                                                        () ->
+                                                                retry(
+                                                                        request, name, caller, then,
+                                                                        attempt)))));
+    }
+
+    private void retry(
+            Function<ReadCallback, ReplicaInput.Request> request,
+            String name,
+            FailureCallback caller,
+            KeyspaceReader then,
+            Attempt attempt) {
+        switch (attempt) {
+            case FIRST ->
+                    confirm(
+                            name,
+                            caller,
+                            _ -> read(request, name, caller, then, Attempt.ONCE_CONFIRMED));
+            case ONCE_CONFIRMED -> caller.refused(notHere(name));
+        }
+    }
+
+    /** Reads in a known keyspace. If it was deleted, the caller is notified. */
+    void readIn(ReadLevel level, int keyspace, FailureCallback caller, KeyspaceReader then) {
+        BiConsumer<KeyValueMachine, ReplicaPosition> ifLive =
+                (state, position) -> {
+                    if (state.keyspaces().isLive(keyspace)) then.serve(state, position, keyspace);
+                    else caller.refused(KeyspaceErrors.deleted());
+                };
+        arrivals.accept(level.read(callback(caller::failed, ifLive)));
+    }
+
+    /** Finds a keyspace in a state that is as current as the cluster's. */
+    public void confirm(String name, FailureCallback caller, IntConsumer then) {
+        BiConsumer<KeyValueMachine, ReplicaPosition> lookup =
+                (_, _) ->
+                        find(name)
+                                .ifPresentOrElse(then::accept, () -> caller.refused(notHere(name)));
+        arrivals.accept(
+                new ReplicaInput.Read(
+                        ReplicaInput.ReadLevel.LINEARIZABLE,
+                        callback(routeOrFail(name, caller), lookup)));
+    }
+
+    private static ReadCallback callback(
+            Consumer<Failure> otherwise, BiConsumer<KeyValueMachine, ReplicaPosition> then) {
+        return new ReadCallback() {
+            @Override
+            public void serve(KeyValueMachine state, ReplicaPosition position) {
+                then.accept(state, position);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                otherwise.accept(failure);
+            }
+        };
+    }
+}

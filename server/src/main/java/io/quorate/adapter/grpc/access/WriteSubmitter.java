@@ -1,0 +1,105 @@
+package io.quorate.adapter.grpc.access;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.RejectionErrors;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/** Submits commands to the replica, and responds to calls with their outcomes. */
+public final class WriteSubmitter {
+
+    private final ReplicaMailbox arrivals;
+    private final GrpcErrors failures;
+    private final CallListener calls;
+
+    public WriteSubmitter(ReplicaMailbox arrivals, GrpcErrors failures, CallListener calls) {
+        this.arrivals = arrivals;
+        this.failures = failures;
+        this.calls = calls;
+    }
+
+    /**
+     * Does a write and responds to the call. If the call ends before the write reaches the log, the
+     * write is dropped, because its client may have gone on to a newer one.
+     */
+    public <T> void write(ClientWrite<T> write, StreamObserver<T> responses) {
+        post(
+                write.command(),
+                responses,
+                write::validate,
+                write.response(),
+                (objection, position) -> write.refusal(objection, position, calls),
+                () -> !Responses.isCancelled(responses));
+    }
+
+    /**
+     * Does a command and responds to the call. Throws the call's status if the command is invalid.
+     */
+    public <T> void command(
+            Command command,
+            StreamObserver<T> responses,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Requests.check(Limits.whyInvalid(command));
+        post(
+                command,
+                responses,
+                UnaryOperator.identity(),
+                response,
+                (objection, _) -> RejectionErrors.status(objection, calls),
+                () -> true);
+    }
+
+    private <T> void post(
+            Command command,
+            StreamObserver<T> responses,
+            UnaryOperator<Outcome> validate,
+            BiFunction<Outcome, ReplicaPosition, T> response,
+            BiFunction<Rejection, ReplicaPosition, StatusRuntimeException> refusal,
+            BooleanSupplier isWanted) {
+        // A command takes memory until it is done, even if its client does not wait for it.
+        Runnable releaseMemory = CallMeter.ofCall().retain();
+        var callback =
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome applied, ReplicaPosition position) {
+                        releaseMemory.run();
+                        Outcome outcome = validate.apply(applied);
+                        if (outcome instanceof Outcome.Refused refused) {
+                            Responses.fail(responses, refusal.apply(refused.rejection(), position));
+                        } else {
+                            Responses.send(responses, response.apply(outcome, position));
+                        }
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        releaseMemory.run();
+                        Responses.fail(responses, failures.of(failure));
+                    }
+
+                    @Override
+                    public boolean mayPropose() {
+                        return isWanted.getAsBoolean();
+                    }
+                };
+        arrivals.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
+    }
+}

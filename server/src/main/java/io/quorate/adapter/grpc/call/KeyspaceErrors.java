@@ -1,0 +1,147 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyspaceRoute;
+
+/** Translates failures that concern keyspaces to gRPC statuses. */
+public final class KeyspaceErrors {
+
+    private KeyspaceErrors() {}
+
+    /** Why the state machine refused a command. */
+    static StatusRuntimeException of(Rejection.OfKeyspace objection) {
+        return switch (objection) {
+            case Rejection.UnknownKeyspace unknown ->
+                    GrpcErrors.status(
+                            Code.NOT_FOUND,
+                            "the keyspace was deleted (its number was "
+                                    + unknown.keyspace()
+                                    + "); not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+            case Rejection.KeyspaceExists exists ->
+                    GrpcErrors.status(
+                            Code.ALREADY_EXISTS,
+                            "keyspace '" + exists.name() + "' already exists; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_EXISTS));
+            case Rejection.TooManyKeyspaces keyspaces ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + keyspaces.max()
+                                    + " keyspaces, as many as it may; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.TooManyGroups groups ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + groups.max()
+                                    + " keyspaces outside group 1, as many as it may; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.KeyspaceFull(String name, KeyspaceLimits limits) ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "keyspace '"
+                                    + name
+                                    + "' is full: it "
+                                    + describeLimits(limits)
+                                    + "; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.ValueTooLarge value ->
+                    GrpcErrors.status(
+                            Code.INVALID_ARGUMENT,
+                            "the keyspace takes values of at most "
+                                    + counted(value.max(), "byte")
+                                    + "; not done",
+                            GrpcErrors.notDone(ErrorReason.INVALID));
+        };
+    }
+
+    private static String describeLimits(KeyspaceLimits limits) {
+        String keys = counted(limits.keysMax(), "key");
+        String bytes = counted(limits.bytesMax(), "byte");
+        if (limits.bytesMax() == 0) return "takes no more than " + keys;
+        if (limits.keysMax() == 0) return "takes no more than " + bytes;
+        return "takes no more than " + keys + " and " + bytes;
+    }
+
+    private static String counted(long number, String noun) {
+        return number == 1 ? "1 " + noun : number + " " + noun + "s";
+    }
+
+    /** Why group 1 refuses a request for a keyspace that lives elsewhere. */
+    public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
+        return inOtherGroup(home, KeyspaceRoute.newBuilder());
+    }
+
+    /** The same, if no majority has confirmed that the keyspace still lives there. */
+    public static StatusRuntimeException lastKnownIn(KeyspaceLocation home) {
+        return inOtherGroup(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
+    }
+
+    private static StatusRuntimeException inOtherGroup(
+            KeyspaceLocation home, KeyspaceRoute.Builder route) {
+        String name = home.keyspace().name();
+        int group = home.group().value();
+        return GrpcErrors.status(
+                Code.UNIMPLEMENTED,
+                "keyspace '"
+                        + name
+                        + "' lives in group "
+                        + group
+                        + ": use a client that knows groups; not done",
+                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
+                        .setRoute(
+                                route.setKeyspace(name)
+                                        .setGroup(group)
+                                        .setQuorum(home.ring().isPresent())));
+    }
+
+    /** Why a write fails whose fence is a lock of another group. */
+    public static StatusRuntimeException fenceInOtherGroup() {
+        return GrpcErrors.unsupported(
+                "the lock of the fence is not in the group of the write: take the lock in the"
+                        + " keyspace that it guards; not done");
+    }
+
+    /** Why a watch ended. */
+    public static StatusRuntimeException deleted() {
+        return GrpcErrors.status(
+                Code.NOT_FOUND,
+                "the keyspace was deleted",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** Why a request failed that names an unknown keyspace. */
+    public static StatusRuntimeException notFound(String name) {
+        return GrpcErrors.status(
+                Code.NOT_FOUND,
+                "keyspace '" + name + "' does not exist; not done",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** Why a quorum keyspace refuses something. */
+    public static StatusRuntimeException needsConsensus(String what) {
+        return GrpcErrors.unsupported(
+                "a quorum keyspace has no single order of writes, and so no "
+                        + what
+                        + ": use a consensus keyspace; not done");
+    }
+
+    /** A member may not open enough files for another group or ring. */
+    public static StatusRuntimeException openFileLimit(NodeId member, int homesMax) {
+        return GrpcErrors.status(
+                Code.RESOURCE_EXHAUSTED,
+                "member "
+                        + member
+                        + " may open files for only "
+                        + counted(homesMax, "keyspace")
+                        + " outside group 1: raise its limit (ulimit -n) and restart it; not done",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+    }
+}

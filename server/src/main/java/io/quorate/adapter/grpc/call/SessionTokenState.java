@@ -1,0 +1,270 @@
+package io.quorate.adapter.grpc.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.session.Floor;
+import io.quorate.v1.GroupFloor;
+import io.quorate.v1.RingFloor;
+import io.quorate.v1.SessionFloors;
+import io.quorate.v1.SessionGuarantee;
+import io.quorate.v1.SessionToken;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+/**
+ * The decoded token of a session. It reads the token of a request, and makes the one for the
+ * response. The parts about other groups and quorum keyspaces, and those that only later releases
+ * know, are returned unchanged.
+ */
+public final class SessionTokenState {
+
+    /** The greatest size of a token. The floors of all groups and 16 vectors take much less. */
+    static final int BYTES_MAX = 64 << 10;
+
+    /** The greatest number of quorum keyspaces in one token. */
+    static final int VECTORS_MAX = 16;
+
+    private final SessionFloors floors;
+    private final GroupId groupId;
+    private final GroupFloor group;
+
+    private SessionTokenState(SessionFloors floors, GroupId groupId) {
+        this.groupId = groupId;
+        this.floors = floors;
+        this.group =
+                floors.getGroupsList().stream()
+                        .filter(this::isOfThisGroup)
+                        .findFirst()
+                        .orElse(GroupFloor.getDefaultInstance());
+    }
+
+    private boolean isOfThisGroup(GroupFloor floor) {
+        return floor.getGroup() == groupId.value();
+    }
+
+    /**
+     * Reads a token. An empty one begins a new session.
+     *
+     * @param clusterId the cluster to which the token must belong
+     * @param groupId the group whose floors count
+     */
+    public static SessionTokenState read(ByteString bytes, long clusterId, GroupId groupId) {
+        if (bytes.isEmpty()) {
+            return new SessionTokenState(
+                    SessionFloors.newBuilder().setClusterId(clusterId).build(), groupId);
+        }
+        SessionFloors floors = floors(bytes);
+        if (floors.getClusterId() != clusterId) {
+            throw GrpcErrors.foreignToken(floors.getClusterId(), clusterId);
+        }
+        return new SessionTokenState(floors, groupId);
+    }
+
+    private static SessionFloors floors(ByteString bytes) {
+        if (bytes.size() > BYTES_MAX) throw malformed("it has " + bytes.size() + " bytes");
+        try {
+            SessionToken sealed = SessionToken.parseFrom(bytes);
+            if (sealed.getCrc32C() != crc(sealed.getFloors())) {
+                throw malformed("its checksum is wrong");
+            }
+            SessionFloors floors = SessionFloors.parseFrom(sealed.getFloors());
+            validate(floors);
+            return floors;
+        } catch (InvalidProtocolBufferException cut) {
+            throw malformed("it is cut short, or it is no token");
+        }
+    }
+
+    /**
+     * Checks the content. The checksum shows only that nothing changed on the way, not that the
+     * content was right.
+     */
+    private static void validate(SessionFloors floors) {
+        var groups = new TreeSet<Integer>();
+        for (GroupFloor group : floors.getGroupsList()) {
+            if (!groups.add(group.getGroup())) throw malformed("it names a group twice");
+            if (group.getRead() < 0 || group.getWrite() < 0)
+                throw malformed("a revision over 2^63");
+        }
+        for (RingFloor ring : floors.getRingsList()) {
+            if (!groups.add(ring.getGroup())) throw malformed("it names a group twice");
+        }
+        if (floors.getEpoch() < 0) throw malformed("an epoch over 2^63");
+        if (floors.getVectorsCount() > VECTORS_MAX) {
+            throw malformed("it names more than " + VECTORS_MAX + " keyspaces");
+        }
+    }
+
+    /**
+     * Without the floors of groups that have ended, if the token is full. The floor with the
+     * highest number stays, because it shows a member that its directory is old.
+     */
+    SessionTokenState without(Predicate<GroupId> hasEnded) {
+        boolean isFull =
+                floors.getRingsCount() >= VECTORS_MAX
+                        || floors.getGroupsCount() > Directory.LOCATIONS_MAX + 1;
+        if (!isFull) return this;
+        int last =
+                IntStream.concat(
+                                floors.getGroupsList().stream().mapToInt(GroupFloor::getGroup),
+                                floors.getRingsList().stream().mapToInt(RingFloor::getGroup))
+                        .max()
+                        .orElseThrow();
+        IntPredicate stays =
+                number -> number < 1 || number == last || !hasEnded.test(new GroupId(number));
+        var kept = floors.toBuilder().clearGroups().clearRings();
+        floors.getGroupsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addGroups);
+        floors.getRingsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addRings);
+        return new SessionTokenState(kept.build(), groupId);
+    }
+
+    /** Why a token is refused. */
+    public static RuntimeException malformed(String why) {
+        return GrpcErrors.invalid("the session token is damaged: " + why);
+    }
+
+    /** The floor that a read with these guarantees needs. An empty list means all guarantees. */
+    public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
+
+        long revision = 0;
+        if (includes(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
+            revision = Math.max(revision, group.getWrite());
+        }
+        if (includes(guarantees, SessionGuarantee.MONOTONIC_READS)) {
+            revision = Math.max(revision, group.getRead());
+        }
+        return new Floor(floors.getEpoch(), revision);
+    }
+
+    private static boolean includes(Collection<SessionGuarantee> guarantees, SessionGuarantee one) {
+        return guarantees.isEmpty() || guarantees.contains(one);
+    }
+
+    /**
+     * The floor in the ring of the call. Throws the call's status if the token has no space for it.
+     */
+    public RingFloor inRing() {
+        for (RingFloor ring : floors.getRingsList()) {
+            if (ring.getGroup() == groupId.value()) return ring;
+        }
+        if (floors.getRingsCount() < VECTORS_MAX) return RingFloor.getDefaultInstance();
+        throw GrpcErrors.unsupported(
+                "a session spans at most "
+                        + VECTORS_MAX
+                        + " quorum keyspaces: begin another one; not done");
+    }
+
+    /** The session's token with another floor in the ring of the call. */
+    public ByteString withRing(long epoch, RingFloor.Builder floor) {
+        return sealed(
+                floors.toBuilder()
+                        .setEpoch(epoch)
+                        .clearRings()
+                        .addAllRings(otherRings())
+                        .addRings(floor.setGroup(groupId.value()))
+                        .build());
+    }
+
+    private List<RingFloor> otherRings() {
+        return floors.getRingsList().stream()
+                .filter(ring -> ring.getGroup() != groupId.value())
+                .toList();
+    }
+
+    /** Throws the call's status if a write would have to follow something in another ring. */
+    public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
+        List<RingFloor> others = otherRings();
+        refuseOrder(
+                guarantees,
+                others.stream().anyMatch(ring -> ring.getReadCount() > 0),
+                others.stream().anyMatch(ring -> ring.getWrittenCount() > 0));
+    }
+
+    /** Throws the call's status if a write would have to follow something in a consensus group. */
+    public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
+        refuseOrder(
+                guarantees,
+                floors.getGroupsList().stream().anyMatch(other -> other.getRead() > 0),
+                floors.getGroupsList().stream().anyMatch(other -> other.getWrite() > 0));
+    }
+
+    private static void refuseOrder(
+            Collection<SessionGuarantee> guarantees, boolean hasRead, boolean hasWritten) {
+        if ((hasWritten && includes(guarantees, SessionGuarantee.MONOTONIC_WRITES))
+                || (hasRead && includes(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
+            throw GrpcErrors.unsupported(
+                    "nothing orders writes between a quorum keyspace and another"
+                            + " keyspace: use a session for each, or ask only for"
+                            + " read-your-writes and monotonic-reads; not done");
+        }
+    }
+
+    /** Whether the session has used a group with a higher number. */
+    public boolean usesGroupAfter(GroupId last) {
+        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
+                || floors.getRingsList().stream().anyMatch(used -> used.getGroup() > last.value());
+    }
+
+    /** Whether the session has read and written nothing yet, so that it accepts any state. */
+    public boolean isNew() {
+        return floors.getGroupsCount() == 0
+                && floors.getRingsCount() == 0
+                && floors.getEpoch() == 0;
+    }
+
+    /** The session's token after this read. */
+    ByteString afterRead(Floor observed) {
+        return sealed(observed, Math.max(group.getRead(), observed.revision()), group.getWrite());
+    }
+
+    /** The session's token after this write. */
+    public ByteString afterWrite(Floor made) {
+        return sealed(made, group.getRead(), Math.max(group.getWrite(), made.revision()));
+    }
+
+    /** The session's token after a command that has read and written. */
+    ByteString afterBoth(Floor met) {
+        long read = Math.max(group.getRead(), met.revision());
+        return sealed(met, read, Math.max(group.getWrite(), met.revision()));
+    }
+
+    /** A result from an earlier epoch changes nothing. */
+    private ByteString sealed(Floor now, long read, long write) {
+        if (now.epoch() < floors.getEpoch()) return sealed(floors);
+        var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
+        next.addGroups(
+                GroupFloor.newBuilder().setGroup(groupId.value()).setRead(read).setWrite(write));
+        for (GroupFloor other : floors.getGroupsList()) {
+            if (!isOfThisGroup(other)) next.addGroups(other);
+        }
+        return sealed(next.build());
+    }
+
+    private static ByteString sealed(SessionFloors floors) {
+        ByteString content = floors.toByteString();
+        return SessionToken.newBuilder()
+                .setFloors(content)
+                .setCrc32C(crc(content))
+                .build()
+                .toByteString();
+    }
+
+    private static int crc(ByteString content) {
+        var crc = new CRC32C();
+        crc.update(content.asReadOnlyByteBuffer());
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import io.grpc.BindableService;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Serves the puts, deletes, gets and ranges of a ring. */
+public final class RingKvService implements BindableService {
+
+    private final RingRequestValidator requests;
+    private final RingResponses replies;
+    private final ResponseBudget responseMemory;
+    private final Supplier<Ring> ring;
+    private final PageWindow window = new PageWindow();
+
+    public RingKvService(
+            ServedRing ring,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            ResponseBudget responseMemory) {
+        this.requests = new RingRequestValidator(ring, headers);
+        this.replies = new RingResponses(ring, headers, failures);
+        this.responseMemory = responseMemory;
+        this.ring = ring.ring();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
+                .addMethod(KvGrpc.getPutMethod(), unary(this::put))
+                .addMethod(KvGrpc.getDeleteMethod(), unary(this::delete))
+                .addMethod(KvGrpc.getGetMethod(), unary(this::get))
+                .addMethod(
+                        KvGrpc.getRangeMethod(), ServerCalls.asyncServerStreamingCall(this::range))
+                .build();
+    }
+
+    /** Serves a method that may throw the call's status. */
+    static <Q, A> ServerCallHandler<Q, A> unary(BiConsumer<Q, StreamObserver<A>> method) {
+        return ServerCalls.asyncUnaryCall(
+                (request, call) -> Responses.checked(call, () -> method.accept(request, call)));
+    }
+
+    private void put(PutRequest request, StreamObserver<PutResponse> call) {
+        RingRequestOptions asked = requests.put(request);
+        RingRequest write =
+                asked.write(
+                        RingRequestValidator.key(request.getKey()),
+                        Optional.of(Requests.bytes(request.getValue())));
+        submit(
+                write,
+                RingReply.Done.class,
+                call,
+                done -> PutResponse.newBuilder().setHeader(replies.ofWrite(asked, done)).build());
+    }
+
+    private void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
+        RingRequestOptions asked = requests.delete(request);
+        RingRequest.Write write =
+                asked.write(RingRequestValidator.key(request.getKey()), Optional.empty());
+        RingSettings settings = ring.get().settings();
+        if (request.getContext().getQuorum().getContextFirst()
+                && write.context().isEmpty()
+                && settings.conflict() == RingSettings.Conflict.SIBLINGS) {
+            submit(
+                    write.read(settings),
+                    RingReply.Found.class,
+                    call,
+                    found ->
+                            DeleteResponse.newBuilder()
+                                    .setHeader(replies.ofContext(found))
+                                    .setDeleted(
+                                            Math.min(
+                                                    1,
+                                                    RingRangeStream.values(found.items().getFirst())
+                                                            .size()))
+                                    .build());
+            return;
+        }
+        submit(
+                write,
+                RingReply.Done.class,
+                call,
+                done ->
+                        DeleteResponse.newBuilder()
+                                .setHeader(replies.ofWrite(asked, done))
+                                .setDeleted(Math.min(1, done.receipt().superseded()))
+                                .build());
+    }
+
+    private void get(GetRequest request, StreamObserver<GetResponse> call) {
+        RingRequestOptions asked = requests.read(request.getContext());
+        RingRequest read =
+                new RingRequest.Get(
+                        RingRequestValidator.key(request.getKey()), asked.repair(), asked.terms());
+        submit(read, RingReply.Found.class, call, found -> toResponse(asked, found));
+    }
+
+    private GetResponse toResponse(RingRequestOptions asked, RingReply.Found found) {
+        var response = GetResponse.newBuilder().setHeader(replies.ofGet(asked, found));
+        List<KeyValue> values = RingRangeStream.values(found.items().getFirst());
+        if (values.size() == 1) response.setKv(values.getFirst());
+        else values.forEach(sibling -> response.addSiblings(sibling.getValue()));
+        return response.build();
+    }
+
+    /** A request takes memory until the ring has replied, even if its client has gone. */
+    private <R extends RingReply, A> void submit(
+            RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {
+        replies.submit(
+                asked,
+                success,
+                call,
+                CallMeter.ofCall().retain(),
+                reply -> Responses.send(call, response.apply(reply)));
+    }
+
+    private void range(RangeRequest request, StreamObserver<RangeResponse> pages) {
+        var call = (ServerCallStreamObserver<RangeResponse>) pages;
+        Responses.checked(
+                call,
+                () ->
+                        new RingRangeStream(
+                                        request,
+                                        requests.range(request),
+                                        call,
+                                        replies,
+                                        responseMemory,
+                                        window)
+                                .begin());
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import io.quorate.adapter.grpc.call.Requests;
+import io.quorate.adapter.grpc.call.SessionTokenState;
+import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.v1.QuorumOptions;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The validated options of a request to a ring.
+ *
+ * @param token of its session, if it has one
+ */
+record RingRequestOptions(
+        RequestContext context, Optional<SessionTokenState> token, RingRequest.Options terms) {
+
+    RingRequest.RepairMode repair() {
+        return context.getQuorum().getBackgroundRepair()
+                ? RingRequest.RepairMode.BACKGROUND
+                : RingRequest.RepairMode.CONFIRMED;
+    }
+
+    /**
+     * @param value empty for a delete
+     */
+    RingRequest.Write write(Bytes key, Optional<Bytes> value) {
+        QuorumOptions options = context.getQuorum();
+        var quorumMode =
+                options.getSloppy()
+                        ? RingRequest.QuorumMode.SLOPPY
+                        : RingRequest.QuorumMode.REPLICAS;
+        var r = options.hasR() ? OptionalInt.of(options.getR()) : OptionalInt.empty();
+        return new RingRequest.Write(
+                key, value, Requests.bytes(options.getContext()), quorumMode, terms, r);
+    }
+
+    /** The same for the next page of a range. */
+    RingRequestOptions forNextPage(RingSession session) {
+        if (token.isEmpty()) return this;
+        return new RingRequestOptions(
+                context,
+                token,
+                new RingRequest.Options(
+                        terms.quorum(), terms.timeoutNanos(), session, terms.sessionWaitNanos()));
+    }
+}

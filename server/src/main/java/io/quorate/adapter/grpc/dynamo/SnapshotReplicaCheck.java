@@ -1,0 +1,45 @@
+package io.quorate.adapter.grpc.dynamo;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.MaintenanceGrpc;
+
+/**
+ * Refuses a snapshot of a ring at a member that is not a serving replica. Its store would pass for
+ * the keyspace, and may be empty. On the loop.
+ */
+public final class SnapshotReplicaCheck implements ServerInterceptor {
+
+    private static final String TAKE = MaintenanceGrpc.getTakeSnapshotMethod().getFullMethodName();
+
+    private final ServedRing ring;
+
+    public SnapshotReplicaCheck(ServedRing ring) {
+        this.ring = ring;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        boolean takes = call.getMethodDescriptor().getFullMethodName().equals(TAKE);
+        if (!takes || ring.status().get().condition() == ReplicaCondition.SERVING) {
+            return next.startCall(call, headers);
+        }
+        StatusRuntimeException refusal =
+                GrpcErrors.status(
+                        Status.Code.UNAVAILABLE,
+                        "this member is not a serving replica of keyspace '"
+                                + ring.keyspace().name()
+                                + "'; not done",
+                        GrpcErrors.notDone(ErrorReason.TOO_FEW_REPLICAS));
+        call.close(refusal.getStatus(), refusal.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.v1.PipelineOperation;
+
+/**
+ * An operation in a keyspace that this node does not know, or not yet. It waits until the name is
+ * resolved, and then begins as another step. All later operations wait for it.
+ */
+final class PipelineLookup extends PipelineStep {
+
+    private final PipelineOperation operation;
+    private boolean isStarted;
+
+    PipelineLookup(PipelineStream stream, int requestBytes, PipelineOperation operation) {
+        super(stream, requestBytes, Effect.NONE, ResultSize.SMALL);
+        this.operation = operation;
+    }
+
+    /** Starts the keyspace lookup, once. */
+    @Override
+    void begin() {
+        if (isStarted) return;
+        isStarted = true;
+        Pipelines pipelines = stream().pipelines();
+        var caller =
+                new FailureCallback() {
+                    @Override
+                    public void failed(Failure why) {
+                        stream().endWith(pipelines.status(why));
+                    }
+
+                    @Override
+                    public void refused(StatusRuntimeException why) {
+                        stream().resolved(PipelineStep.refused(stream(), requestBytes(), why));
+                    }
+                };
+        pipelines.confirm(
+                operation,
+                caller,
+                keyspace -> stream().resolved(pipelines.step(stream(), operation, keyspace)));
+    }
+}

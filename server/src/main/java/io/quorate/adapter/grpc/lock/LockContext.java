@@ -1,0 +1,88 @@
+package io.quorate.adapter.grpc.lock;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.KeyspaceResolver;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.watch.WatchHub;
+import io.quorate.v1.Fence;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * The dependencies and operations that locks and elections share.
+ *
+ * @param clock monotonic, in nanoseconds
+ */
+public record LockContext(
+        ReplicaMailbox arrivals,
+        WriteSubmitter writes,
+        ViewReads reads,
+        KeyspaceResolver names,
+        ResponseHeaders headers,
+        GrpcErrors failures,
+        WatchHub hub,
+        LongSupplier clock) {
+
+    long nanoTime() {
+        return clock.getAsLong();
+    }
+
+    OneShotWatch nextChange(
+            WatchSelector interest, long from, long timeoutNanos, OneShotWatch.Listener waiter) {
+        return new OneShotWatch(arrivals, hub, interest, from, timeoutNanos, waiter);
+    }
+
+    /**
+     * Gives up a place and responds to the call.
+     *
+     * @param response makes the response from the header and from whether the place still existed
+     */
+    <R> void dequeue(
+            Fence place,
+            StreamObserver<R> responses,
+            BiFunction<ResponseHeader, Boolean, R> response) {
+        names.resolve(
+                place.getKeyspace(),
+                responses,
+                keyspace ->
+                        writes.command(
+                                LockCommands.dequeue(keyspace, place),
+                                responses,
+                                (outcome, position) ->
+                                        response.apply(
+                                                headers.ofChange(
+                                                        position, LockCommands.revision(outcome)),
+                                                LockCommands.dequeued(outcome))));
+    }
+
+    /** Runs a task on the loop. Any thread may call this. */
+    void onLoop(StreamObserver<?> call, Runnable what) {
+        arrivals.post(
+                new ReplicaInput.Read(
+                        ReplicaInput.ReadLevel.EVENTUAL,
+                        new ReadCallback() {
+                            @Override
+                            public void serve(KeyValueMachine state, ReplicaPosition position) {
+                                what.run();
+                            }
+
+                            @Override
+                            public void failed(Failure failure) {
+                                Responses.fail(call, failures.of(failure));
+                            }
+                        }));
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.adapter.grpc.memory;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.quorate.peer.v1.PeerGrpc;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the bytes of one call. A request counts from its first byte on. If there is no memory for
+ * the next one, the service that handles the call is notified once to end it.
+ */
+public final class CallMeter extends ServerStreamTracer {
+
+    private static final Context.Key<CallMeter> OF_CALL =
+            Context.keyWithDefault(
+                    "metered",
+                    new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
+
+    private final CallMemory memory;
+    private final Executor loop;
+    private final AtomicLong held = new AtomicLong();
+    private Runnable onOverload = () -> {};
+    private boolean isOverloaded;
+
+    private CallMeter(CallMemory memory, Executor loop) {
+        this.memory = memory;
+        this.loop = loop;
+    }
+
+    /** Makes a counter for each call. */
+    public static Factory factory(CallMemory memory, Executor loop) {
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                memory.calls().incrementAndGet();
+                return new CallMeter(memory, loop);
+            }
+        };
+    }
+
+    /** The same for the peers' port, where the members' own messages do not count. */
+    public static Factory ofForwarded(CallMemory memory, Executor loop) {
+        Factory counting = factory(memory, loop);
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return method.startsWith(PeerGrpc.SERVICE_NAME)
+                        ? new ServerStreamTracer() {}
+                        : counting.newServerStreamTracer(method, headers);
+            }
+        };
+    }
+
+    /**
+     * The counter of the call that is being handled. Outside of calls, a counter without limits.
+     */
+    public static CallMeter ofCall() {
+        return OF_CALL.get();
+    }
+
+    /**
+     * Sets what ends the call if there is no memory for what it sends.
+     *
+     * @param end called on the loop, after everything that arrived so far was handled
+     */
+    public void onOverload(Runnable end) {
+        onOverload = end;
+    }
+
+    /** Has the service end the call, because there is no memory for what it sends. On the loop. */
+    void refuseNow() {
+        if (!isOverloaded) memory.requests().countRefusal();
+        isOverloaded = true;
+        onOverload.run();
+    }
+
+    /** The bytes that count now. */
+    long held() {
+        return held.get();
+    }
+
+    /** Whether there was no memory for the last bytes. */
+    boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    /**
+     * Keeps counting what has arrived, even if the call ends, until the caller runs the result,
+     * once.
+     */
+    public Runnable retain() {
+        long retained = held.getAndSet(0);
+        return () -> memory.requests().release(retained);
+    }
+
+    /** Stops counting what has arrived, because it is answered or counted elsewhere. */
+    void release() {
+        memory.requests().release(held.getAndSet(0));
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(OF_CALL, this);
+    }
+
+    @Override
+    public void inboundWireSize(long bytes) {
+        boolean hasCapacity = memory.requests().acquire(bytes);
+        long all = held.addAndGet(bytes);
+        if (hasCapacity || isOverloaded || all <= RequestBudget.SMALL_BYTES_MAX) return;
+        isOverloaded = true;
+        memory.requests().countRefusal();
+        // The call may get another service until then.
+        loop.execute(() -> onOverload.run());
+    }
+
+    @Override
+    public void outboundWireSize(long bytes) {
+        memory.responses().sent(bytes);
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+        memory.calls().decrementAndGet();
+        release();
+    }
+}

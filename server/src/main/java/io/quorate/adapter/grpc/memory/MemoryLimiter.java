@@ -1,0 +1,202 @@
+package io.quorate.adapter.grpc.memory;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.replica.api.Failure;
+import io.quorate.v1.CampaignResponse;
+import io.quorate.v1.ChangeResponse;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.TxnResponse;
+
+import java.util.Optional;
+
+/**
+ * Sheds load under overload. It refuses requests and responses for which there is no memory: a
+ * request before anything handles it, and the single response of a read. The client of a write that
+ * was done learns that it was done, but not what the write found. A request on a stream counts
+ * until the stream takes it over.
+ */
+public final class MemoryLimiter implements ServerInterceptor {
+
+    public static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
+    private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
+    private static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
+
+    private final CallMemory memory;
+    private final GrpcErrors failures;
+
+    public MemoryLimiter(CallMemory memory, GrpcErrors failures) {
+        this.memory = memory;
+        this.failures = failures;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (memory.hasTooManyCalls()) {
+            StatusRuntimeException why = failures.of(TOO_MANY_CALLS);
+            call.close(why.getStatus(), why.getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+        var limited = new LimitedCall<>(call, CallMeter.ofCall());
+        ServerCall.Listener<Q> listener = next.startCall(limited, headers);
+        return call.getMethodDescriptor().getType().clientSendsOneMessage()
+                ? new UnaryListener<>(listener, limited)
+                : new StreamListener<>(listener, limited);
+    }
+
+    private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final CallMeter meter;
+        private boolean isStarted;
+        private boolean isRefused;
+        private boolean isClosed;
+
+        /**
+         * The response of a unary call waits here for the call's end. gRPC would keep it in a
+         * buffer until then, and never free the buffer if the client cancels first.
+         */
+        private Optional<A> unaryResponse = Optional.empty();
+
+        LimitedCall(ServerCall<Q, A> call, CallMeter meter) {
+            super(call);
+            this.meter = meter;
+            meter.onOverload(this::refuse);
+        }
+
+        /** Whether the request may be handled now. If not, this has answered it. */
+        boolean begin() {
+            if (meter.isOverloaded()) refuse();
+            isStarted = !isRefused;
+            return isStarted;
+        }
+
+        private void refuse() {
+            if (isStarted || isClosed) return;
+            end(failures.of(TOO_MANY_REQUESTS));
+        }
+
+        private void end(StatusRuntimeException why) {
+            close(why.getStatus(), why.getTrailers());
+            isRefused = true;
+        }
+
+        /** Whether the next request of a stream may be handled now. From then on it counts. */
+        boolean takeNext() {
+            meter.release();
+            return !isRefused;
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {
+            if (!isRefused) super.sendHeaders(headers);
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (isRefused) return;
+            if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
+                super.sendMessage(response);
+            } else if (isLarge(response) && !memory.responses().hasCapacity()) {
+                end(
+                        receipt(response)
+                                .map(MemoryLimiter::responseDropped)
+                                .orElseGet(() -> failures.of(TOO_MANY_RESPONSES)));
+            } else {
+                unaryResponse = Optional.of(response);
+            }
+        }
+
+        /**
+         * Does not close a call that gRPC has ended itself, because a message was too long. The
+         * second end would break the connection, with all calls of that client.
+         */
+        @Override
+        public void close(Status status, Metadata trailers) {
+            // gRPC keeps a stream's incomplete request until the end has left, behind all
+            // responses.
+            if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
+            if (isRefused || isCancelled()) return;
+            isClosed = true;
+            unaryResponse.ifPresent(super::sendMessage);
+            unaryResponse = Optional.empty();
+            super.close(status, trailers);
+        }
+    }
+
+    /** The header of a large response, if the response reports a change. */
+    private static Optional<ResponseHeader> receipt(Object response) {
+        return switch (response) {
+            case PutResponse put -> Optional.of(put.getHeader());
+            case DeleteResponse delete -> Optional.of(delete.getHeader());
+            case TxnResponse txn -> Optional.of(txn.getHeader());
+            case LockResponse lock -> Optional.of(lock.getHeader());
+            case CampaignResponse campaign -> Optional.of(campaign.getHeader());
+            case ChangeResponse members -> Optional.of(members.getHeader());
+            default -> Optional.empty();
+        };
+    }
+
+    private static StatusRuntimeException responseDropped(ResponseHeader receipt) {
+        return GrpcErrors.status(
+                Code.RESOURCE_EXHAUSTED,
+                "the write is done; there is no memory for its answer",
+                ErrorDetail.newBuilder()
+                        .setReason(ErrorReason.ANSWER_NOT_KEPT)
+                        .setOutcome(OperationOutcome.DONE)
+                        .setReceipt(receipt));
+    }
+
+    private static boolean isLarge(Object response) {
+        return response instanceof MessageLite message
+                && message.getSerializedSize() > ResponseBudget.SMALL_BYTES_MAX;
+    }
+
+    /** Ignores everything that a refused call still sends. */
+    private static final class UnaryListener<Q> extends SimpleForwardingServerCallListener<Q> {
+
+        private final LimitedCall<Q, ?> call;
+
+        UnaryListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
+            super(listener);
+            this.call = call;
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (call.begin()) super.onHalfClose();
+        }
+    }
+
+    /** A stream can be answered or ended at any time. */
+    private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
+
+        private final LimitedCall<Q, ?> call;
+
+        StreamListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
+            super(listener);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (call.takeNext()) super.onMessage(request);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.quorate.adapter.grpc.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Limits the memory of requests under overload. It counts the bytes of all requests that have
+ * arrived, whole or in part, and have no response yet. Beyond the maximum, further requests are
+ * refused. So the sum may exceed it by one message. Safe to share between threads.
+ */
+public final class RequestBudget {
+
+    /**
+     * Smaller requests are always accepted. For them the number of calls matters, and not their
+     * size.
+     */
+    static final int SMALL_BYTES_MAX = 1 << 10;
+
+    private final long bytesMax;
+    private final AtomicLong held = new AtomicLong();
+    private final LongAdder refused = new LongAdder();
+
+    RequestBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /**
+     * Adds bytes. Returns false if they exceed the budget; they count nevertheless until they are
+     * released.
+     */
+    public boolean acquire(long bytes) {
+        return held.addAndGet(bytes) <= bytesMax;
+    }
+
+    public void release(long bytes) {
+        held.addAndGet(-bytes);
+    }
+
+    /** The current sum. */
+    public long held() {
+        return held.get();
+    }
+
+    /** Counts a refused request. */
+    void countRefusal() {
+        refused.increment();
+    }
+
+    /** How many requests were refused. */
+    public long refused() {
+        return refused.sum();
+    }
+}

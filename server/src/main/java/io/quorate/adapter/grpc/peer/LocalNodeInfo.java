@@ -1,0 +1,40 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.core.NodeId;
+
+/**
+ * What this node tells clients and peers about itself.
+ *
+ * @param clusterId the same on all members of a cluster
+ * @param incarnation the random number of the data directory
+ * @param clientAddress the host:port for clients
+ * @param peerAddress the host:port for peers
+ * @param version the release
+ * @param engine the consensus engine: "raft" or "paxos"
+ * @param zone empty if the node has none
+ * @param storesMax for how many groups and rings its limits suffice; 0 for any number
+ */
+public record LocalNodeInfo(
+        long clusterId,
+        NodeId node,
+        long incarnation,
+        String clientAddress,
+        String peerAddress,
+        String version,
+        String engine,
+        String zone,
+        int storesMax) {
+
+    /** For a node without a limit on groups and rings. */
+    public LocalNodeInfo(
+            long clusterId,
+            NodeId node,
+            long incarnation,
+            String clientAddress,
+            String peerAddress,
+            String version,
+            String engine,
+            String zone) {
+        this(clusterId, node, incarnation, clientAddress, peerAddress, version, engine, zone, 0);
+    }
+}

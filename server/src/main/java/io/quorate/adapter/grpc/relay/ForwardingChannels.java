@@ -1,0 +1,99 @@
+package io.quorate.adapter.grpc.relay;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.transport.KeepAlive;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member;
+import io.quorate.wire.Address;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The connections on which this node forwards clients' calls to leaders. All groups with the same
+ * leader share one. It leads to the leader's peer address, because members always reach each other
+ * there. The members' own messages have another connection, because large requests would delay
+ * them. Owned by the loop.
+ */
+public final class ForwardingChannels {
+
+    /**
+     * Shorter than the time after which the leader ends an idle connection: if the leader did that
+     * just when a call leaves, nobody would know whether the call arrived.
+     */
+    private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
+
+    /**
+     * Some calls wait at the leader for long, such as those for a lock. If the leader has been
+     * silent for this long, this node pings it. Otherwise a client would wait for a machine that
+     * has vanished. gRPC does not ping more often.
+     */
+    private static final long SILENCE_SECONDS_MAX = 10;
+
+    /**
+     * @param leader the member that leads
+     * @param channel the channel to it
+     */
+    record Target(NodeId leader, ManagedChannel channel) {}
+
+    private record CachedChannel(String address, Target target) {}
+
+    private final EventLoop loop;
+
+    private final ByteBufAllocator buffers;
+    private final Map<NodeId, CachedChannel> open = new TreeMap<>();
+
+    /**
+     * @param buffers for responses on their way to clients
+     */
+    public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers) {
+        this.loop = loop;
+
+        this.buffers = buffers;
+    }
+
+    /** The channel to a leader; empty if this node cannot dial it. */
+    Optional<Target> to(Member leader) {
+        CachedChannel cached = open.get(leader.id());
+        if (cached == null || !cached.address().equals(leader.address())) {
+            if (!Address.isFit(leader.address())) return Optional.empty();
+            if (cached != null) cached.target().channel().shutdown();
+            cached = open(leader);
+            open.put(leader.id(), cached);
+        }
+        // The member may have been down while it led nothing.
+        cached.target().channel().resetConnectBackoff();
+        return Optional.of(cached.target());
+    }
+
+    private CachedChannel open(Member to) {
+        ManagedChannel channel =
+                GrpcPeers.channelTo(loop, Address.parse(to.address()))
+                        .withOption(ChannelOption.ALLOCATOR, buffers)
+                        .idleTimeout(IDLE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .keepAliveTime(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .keepAliveTimeout(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .build();
+        return new CachedChannel(to.address(), new Target(to.id(), channel));
+    }
+
+    /** The same channel to any node, for a request of this node's own. */
+    public Optional<Channel> channelTo(NodeId node, String address) {
+        Member.Suffrage any = Member.Suffrage.LEARNER;
+        return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Target::channel);
+    }
+
+    /** Calls that are in flight end by themselves. */
+    public void close() {
+        open.values().forEach(old -> old.target().channel().shutdown());
+        open.clear();
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.adapter.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A response before it is encoded.
+ *
+ * @param status its code
+ * @param contentType of the text
+ * @param text the body
+ * @param allowed the methods that the route takes; empty unless the request had another
+ */
+record HttpReply(HttpResponseStatus status, String contentType, String text, String allowed) {
+
+    private static final String PLAIN = "text/plain; charset=utf-8";
+
+    /** Pages may load nothing from other sites, and run no inline scripts. */
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+                    + " img-src data:; base-uri 'none'; form-action 'none';"
+                    + " frame-ancestors 'none'";
+
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+    HttpReply(HttpResponseStatus status, String contentType, String text) {
+        this(status, contentType, text, "");
+    }
+
+    /** Refuses a method. */
+    static HttpReply methodNotAllowed(String allowed, String text) {
+        return new HttpReply(HttpResponseStatus.METHOD_NOT_ALLOWED, PLAIN, text + "\n", allowed);
+    }
+
+    static HttpReply plain(HttpResponseStatus status, String text) {
+        return new HttpReply(status, PLAIN, text + "\n");
+    }
+
+    static HttpReply metrics(String text) {
+        return new HttpReply(HttpResponseStatus.OK, PROMETHEUS, text);
+    }
+
+    static HttpReply json(String text) {
+        return json(HttpResponseStatus.OK, text);
+    }
+
+    static HttpReply json(HttpResponseStatus status, String text) {
+        return new HttpReply(status, "application/json; charset=utf-8", text);
+    }
+
+    FullHttpResponse encoded() {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        var response =
+                new DefaultFullHttpResponse(
+                        HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+        var headers = response.headers();
+        headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+        headers.set("x-content-type-options", "nosniff");
+        headers.set("content-security-policy", POLICY);
+        headers.set("referrer-policy", "no-referrer");
+        if (!allowed.isEmpty()) headers.set(HttpHeaderNames.ALLOW, allowed);
+        return response;
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.adapter.http;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Checks the Host and Origin headers of console requests against the names of this server. A
+ * foreign page could have its own name resolved to this address (DNS rebinding) and then read the
+ * console's data, but its requests carry that name. Addresses cannot be misused in this way, so
+ * they are accepted.
+ */
+final class OriginPolicy {
+
+    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
+    private static final Pattern HOST = Pattern.compile("(.+?)(:[0-9]{1,5})?");
+
+    /**
+     * The values that a browser sends for requests of this server's own page, and for those that a
+     * person makes.
+     */
+    private static final Set<String> OWN_SITES = Set.of("", "same-origin", "none");
+
+    private final Set<String> names = new TreeSet<>(Set.of("localhost"));
+
+    /**
+     * @param own the names of the node, in lower case
+     */
+    OriginPolicy(Collection<String> own) {
+        names.addAll(own);
+    }
+
+    /**
+     * The origin of a request by its headers; a missing header is empty.
+     *
+     * @param host the name by which the client knows this server
+     * @param origin the site of the page that sends the request
+     * @param site how the browser relates that site to this server (Sec-Fetch-Site)
+     */
+    record Caller(String host, String origin, String site) {}
+
+    /** Whether the page itself may be shown. Other sites may link to it. */
+    boolean mayOpen(Caller caller) {
+        var matcher = HOST.matcher(caller.host().toLowerCase(Locale.ROOT));
+        if (!matcher.matches()) return false;
+        String name = matcher.group(1);
+        boolean isOwn = names.contains(name) || ADDRESS.matcher(name).matches();
+        return isOwn && (caller.origin().isEmpty() || isOwnOrigin(caller));
+    }
+
+    /**
+     * Whether the cluster's data may be shown: only to this server's own page, or to a client
+     * without a page.
+     */
+    boolean mayRead(Caller caller) {
+        return mayOpen(caller) && OWN_SITES.contains(caller.site());
+    }
+
+    /**
+     * Whether keys may be changed: only by this server's own page. Every browser names the origin
+     * of a POST, so a request without one does not come from that page.
+     */
+    boolean mayChange(Caller caller) {
+        boolean isSameOrigin = isOwnOrigin(caller) || caller.site().equals("same-origin");
+        return isSameOrigin && mayRead(caller);
+    }
+
+    private static boolean isOwnOrigin(Caller caller) {
+        return caller.origin().equalsIgnoreCase("http://" + caller.host());
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.adapter.loop;
+
+import io.netty.channel.EventLoop;
+
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Gives any thread a value that only the loop may read. The loop does nothing until somebody asks.
+ * If it is too busy to respond soon, the caller gets the last value.
+ *
+ * @param <T> an immutable value
+ */
+public final class LoopValue<T> implements Supplier<T> {
+
+    private static final long TIMEOUT_MILLIS = 250;
+
+    private final EventLoop loop;
+    private final Supplier<T> reader;
+    private volatile T last;
+
+    /** Reads the first value at once, so the loop must not be changing it yet. */
+    public LoopValue(EventLoop loop, Supplier<T> reader) {
+        this.loop = loop;
+        this.reader = reader;
+        this.last = reader.get();
+    }
+
+    @Override
+    public T get() {
+        if (loop.inEventLoop()) return reader.get();
+        try {
+            loop.submit(() -> last = reader.get()).awaitUninterruptibly(TIMEOUT_MILLIS);
+        } catch (RejectedExecutionException ended) {
+            if (!loop.isShuttingDown()) throw ended;
+        }
+        return last;
+    }
+}

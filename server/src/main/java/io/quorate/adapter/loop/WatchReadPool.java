@@ -1,0 +1,45 @@
+package io.quorate.adapter.loop;
+
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.watch.WatchPageTask;
+import io.quorate.replica.watch.WatchPorts;
+import io.quorate.replica.watch.WatchSignal;
+
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Reads old changes for watches on a pool. Called on the loop. */
+public final class WatchReadPool implements WatchPorts {
+
+    private final Executor pool;
+    private final ReplicaMailbox arrivals;
+    private final Consumer<Throwable> fatal;
+
+    /**
+     * @param pool reads the pages; must not be the loop
+     * @param fatal learns of what a read throws; it must end the process
+     */
+    public WatchReadPool(Executor pool, ReplicaMailbox arrivals, Consumer<Throwable> fatal) {
+        this.pool = pool;
+        this.arrivals = arrivals;
+        this.fatal = fatal;
+    }
+
+    @Override
+    public void read(WatchPageTask work) {
+        pool.execute(
+                () -> {
+                    try {
+                        arrivals.post(new ReplicaInput.FromWatch(work.read()));
+                    } catch (Throwable broken) {
+                        fatal.accept(broken);
+                    }
+                });
+    }
+
+    @Override
+    public void requestTurn() {
+        arrivals.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.adapter.metrics;
+
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.api.ReplicaStatus;
+
+/**
+ * One consensus group, as this node sees it.
+ *
+ * @param keyspace empty for group 1
+ * @param storeBytes the size of its store's files
+ */
+public record GroupSample(
+        GroupId id,
+        String keyspace,
+        ReplicaStatus replica,
+        long storeBytes,
+        DigestMetrics.OfGroup digests) {
+
+    /** A busy group has about this many entries in flight when all is well. */
+    private static final long LAG_ENTRIES_MAX = 1_000;
+
+    /** From the worst to the best. */
+    public enum Health {
+        DIVIDED,
+        UNSOUND,
+        NO_LEADER,
+        MENDING,
+        LAGGING,
+        HEALTHY
+    }
+
+    /** The worst condition that applies to the group. */
+    public Health health() {
+        if (digests.isDiverged()) return Health.DIVIDED;
+        if (digests.isCorrupt()) return Health.UNSOUND;
+        if (!hasLeader()) return Health.NO_LEADER;
+        if (isRepairing()) return Health.MENDING;
+        return lagEntries() > LAG_ENTRIES_MAX ? Health.LAGGING : Health.HEALTHY;
+    }
+
+    public boolean leads() {
+        return replica.engine().role() == EngineStatus.Role.LEADER;
+    }
+
+    public boolean hasLeader() {
+        return replica.engine().leader().isPresent();
+    }
+
+    boolean isRepairing() {
+        return replica.engine().role() == EngineStatus.Role.MENDING;
+    }
+
+    /** The committed entries that this node has not applied, or that a follower of it lacks. */
+    public long lagEntries() {
+        EngineStatus engine = replica.engine();
+        long least =
+                engine.matchIndexes().values().stream().reduce(replica.appliedIndex(), Math::min);
+        return Math.max(0, engine.commitIndex() - least);
+    }
+}

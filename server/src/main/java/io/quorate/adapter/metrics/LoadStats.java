@@ -1,0 +1,27 @@
+package io.quorate.adapter.metrics;
+
+/**
+ * The work that a node has done since its start.
+ *
+ * @param syncs the fsyncs of the journal
+ */
+public record LoadStats(Kind reads, Kind writes, Kind syncs) {
+
+    /**
+     * One kind of work.
+     *
+     * @param count how often it was done
+     * @param responses how many responses that took; one response of a pipeline covers several
+     *     operations
+     * @param seconds the total time of these responses
+     */
+    public record Kind(long count, long responses, double seconds) {
+
+        static final Kind NONE = new Kind(0, 0, 0);
+
+        Kind plus(Kind other) {
+            return new Kind(
+                    count + other.count, responses + other.responses, seconds + other.seconds);
+        }
+    }
+}

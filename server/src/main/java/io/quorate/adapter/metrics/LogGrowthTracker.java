@@ -1,0 +1,85 @@
+package io.quorate.adapter.metrics;
+
+/**
+ * Samples the length of the log over time, to measure replication lag. So the number of entries
+ * that a member lacks can be shown as a time and as bytes. It keeps a limited number of samples:
+ * many recent ones, and fewer of the older ones. Safe to share between threads.
+ */
+final class LogGrowthTracker {
+
+    /** The greatest number of samples. */
+    static final int SAMPLES_MAX = 512;
+
+    /** The least time between two samples. */
+    static final long INTERVAL_NANOS = 50_000_000;
+
+    private final long[] nanos = new long[SAMPLES_MAX];
+    private final long[] indexes = new long[SAMPLES_MAX];
+    private final long[] bytes = new long[SAMPLES_MAX];
+    private int count;
+    private long recordedNanos;
+
+    /** Whether it is time to record another sample. */
+    synchronized boolean isDue(long nowNanos) {
+        return count == 0 || nowNanos - recordedNanos >= INTERVAL_NANOS;
+    }
+
+    /**
+     * Records the length of the log.
+     *
+     * @param lastIndex its last entry
+     * @param journalBytes the total of bytes written to the journal
+     */
+    synchronized void record(long nowNanos, long lastIndex, long journalBytes) {
+        recordedNanos = nowNanos;
+        while (count > 0 && indexes[count - 1] > lastIndex) count--;
+        if (count > 0 && indexes[count - 1] == lastIndex) {
+            bytes[count - 1] = Math.max(bytes[count - 1], journalBytes);
+            return;
+        }
+        if (count == SAMPLES_MAX) thinOut(nowNanos);
+        nanos[count] = nowNanos;
+        indexes[count] = lastIndex;
+        bytes[count] = journalBytes;
+        count++;
+    }
+
+    /** Drops the sample that matters least: the one whose neighbours are closest for their age. */
+    private void thinOut(long nowNanos) {
+        int least = 1;
+        double leastMissed = Double.MAX_VALUE;
+        for (int i = 1; i < count - 1; i++) {
+            double missed = (double) (nanos[i + 1] - nanos[i - 1]) / (nowNanos - nanos[i]);
+            if (missed >= leastMissed) continue;
+            least = i;
+            leastMissed = missed;
+        }
+        count--;
+        System.arraycopy(nanos, least + 1, nanos, least, count - least);
+        System.arraycopy(indexes, least + 1, indexes, least, count - least);
+        System.arraycopy(bytes, least + 1, bytes, least, count - least);
+    }
+
+    /** For how long the first entry after an index has been in the log; 0 if there is none. */
+    synchronized double secondsSince(long index, long nowNanos) {
+        int first = firstAfter(index);
+        return first == count ? 0 : Math.max(0, nowNanos - nanos[first]) / 1e9;
+    }
+
+    /** About how many bytes were written to the journal after an index; 0 if there were none. */
+    synchronized long bytesSince(long index) {
+        int first = firstAfter(index);
+        return first == count ? 0 : bytes[count - 1] - bytes[Math.max(0, first - 1)];
+    }
+
+    private int firstAfter(long index) {
+        int low = 0;
+        int high = count;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (indexes[middle] > index) high = middle;
+            else low = middle + 1;
+        }
+        return low;
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.adapter.metrics;
+
+import io.quorate.core.swim.SwimStatus;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * The statistics of a node's groups, rings and peers at one moment, read in one task on the loop.
+ *
+ * @param groups its consensus groups, ascending
+ * @param rings its quorum keyspaces, ascending
+ */
+public record NodeStats(List<GroupSample> groups, List<RingSample> rings, SwimStatus liveness) {
+
+    /** As many groups as a person looks through. It also bounds the number of series. */
+    private static final int TOP_GROUPS_MAX = 10;
+
+    /** The groups in the worst trouble, and then the largest. */
+    public List<GroupSample> topGroups() {
+        return groups.stream()
+                .sorted(
+                        Comparator.comparing(GroupSample::health)
+                                .thenComparingLong(group -> -group.storeBytes()))
+                .limit(TOP_GROUPS_MAX)
+                .toList();
+    }
+
+    /** The number of groups of which something is true. */
+    public long count(Predicate<GroupSample> condition) {
+        return groups.stream().filter(condition).count();
+    }
+
+    /** The sum of a value over all groups. */
+    public long sum(ToLongFunction<GroupSample> stat) {
+        return groups.stream().mapToLong(stat).sum();
+    }
+
+    /** The highest value of the groups that have one; NaN if none has. */
+    double max(ToDoubleFunction<GroupSample> stat) {
+        return groups.stream().mapToDouble(stat).filter(Double::isFinite).max().orElse(Double.NaN);
+    }
+}

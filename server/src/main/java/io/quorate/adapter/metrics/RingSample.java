@@ -1,0 +1,38 @@
+package io.quorate.adapter.metrics;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.GroupId;
+
+import java.util.Set;
+
+/** One quorum keyspace, as this node sees it. */
+public record RingSample(GroupId id, String keyspace, RingStatus status) {
+
+    /** How many replicas both a read and a write reach if the client does not name R or W. */
+    public int replicasNeeded() {
+        return Math.max(status.ring().settings().r(), status.ring().settings().w());
+    }
+
+    /** How many replicas count toward R and W, as far as this node knows. */
+    public long replicasUp(Set<NodeId> dead) {
+        return status.ring().replicas().stream()
+                .filter(
+                        replica ->
+                                !dead.contains(replica)
+                                        && conditionOf(replica) == ReplicaCondition.SERVING)
+                .count();
+    }
+
+    /** A holder's peers are all holders but itself. Other nodes get no reports. */
+    private ReplicaCondition conditionOf(NodeId replica) {
+        for (RingStatus.Peer peer : status.peers()) {
+            if (peer.node().equals(replica))
+                return peer.condition().orElse(ReplicaCondition.SERVING);
+        }
+        return status.condition() == ReplicaCondition.OUTSIDE
+                ? ReplicaCondition.SERVING
+                : status.condition();
+    }
+}

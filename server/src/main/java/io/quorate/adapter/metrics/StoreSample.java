@@ -1,0 +1,67 @@
+package io.quorate.adapter.metrics;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The statistics of the state's database.
+ *
+ * @param families its column families
+ * @param cacheBytes the size of its cache's content
+ * @param flushes the number of flushes under way
+ * @param compactions the number of compactions under way
+ * @param isWriteStopped whether it takes no writes for now
+ * @param backgroundErrors the errors of flushes and compactions
+ */
+public record StoreSample(
+        List<Family> families,
+        long cacheBytes,
+        long flushes,
+        long compactions,
+        boolean isWriteStopped,
+        long backgroundErrors) {
+
+    /**
+     * The statistics of two databases together. They have the same families, and share one cache.
+     */
+    public StoreSample plus(StoreSample other) {
+        return new StoreSample(
+                IntStream.range(0, families.size())
+                        .mapToObj(i -> families.get(i).plus(other.families.get(i)))
+                        .toList(),
+                Math.max(cacheBytes, other.cacheBytes),
+                flushes + other.flushes,
+                compactions + other.compactions,
+                isWriteStopped || other.isWriteStopped,
+                backgroundErrors + other.backgroundErrors);
+    }
+
+    /**
+     * A column family.
+     *
+     * @param keys about how many rows it has
+     * @param fileBytes the size of its files
+     * @param newFiles the files that are not merged yet
+     * @param memtableBytes the size of data that is not in files yet
+     * @param compactionPendingBytes about how many bytes have to be rewritten
+     */
+    public record Family(
+            String name,
+            long keys,
+            long fileBytes,
+            long newFiles,
+            long memtableBytes,
+            long compactionPendingBytes) {
+
+        /** New files do not add up: each database stops writes by its own number. */
+        private Family plus(Family other) {
+            return new Family(
+                    name,
+                    keys + other.keys,
+                    fileBytes + other.fileBytes,
+                    Math.max(newFiles, other.newFiles),
+                    memtableBytes + other.memtableBytes,
+                    compactionPendingBytes + other.compactionPendingBytes);
+        }
+    }
+}

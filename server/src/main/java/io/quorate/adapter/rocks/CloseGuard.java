@@ -1,0 +1,47 @@
+package io.quorate.adapter.rocks;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Keeps RocksDB open during calls, because the process crashes if RocksDB is freed under a call.
+ * All threads share it. A call acquires the guard and releases it. Closing refuses new calls, and
+ * waits until the active ones have ended.
+ */
+final class CloseGuard {
+
+    private static final int CLOSED = 1 << 30;
+
+    private final AtomicInteger activeCalls = new AtomicInteger();
+    private volatile Thread closer;
+
+    /** Acquires the guard. Returns false if the store is closed. */
+    boolean tryAcquire() {
+        if (activeCalls.incrementAndGet() < CLOSED) return true;
+        release();
+        return false;
+    }
+
+    /** Acquires the guard. */
+    void acquire() {
+        if (!tryAcquire()) throw new IllegalStateException("the store is closed");
+    }
+
+    /** Releases the guard. */
+    void release() {
+        if (activeCalls.decrementAndGet() == CLOSED) LockSupport.unpark(closer);
+    }
+
+    /**
+     * Refuses new calls, and waits until the active ones have ended.
+     *
+     * @return false if it was already closed
+     */
+    boolean close() {
+        closer = Thread.currentThread();
+        int before = activeCalls.getAndUpdate(count -> count | CLOSED);
+        if ((before & CLOSED) != 0) return false;
+        while (activeCalls.get() != CLOSED) LockSupport.park(this);
+        return true;
+    }
+}

@@ -1,0 +1,296 @@
+package io.quorate.adapter.rocks;
+
+import io.quorate.core.store.ColumnFamily;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+
+import java.io.File;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Reclaims disk space with manual compactions, which RocksDB does not begin by itself. RocksDB
+ * compacts only while it is written to, so an idle store would keep the space of removed rows. And
+ * it never merges the files of CHANGES, which do not overlap, so each flush would leave one more.
+ *
+ * <p>A family that may have garbage gets a pass: a {@link GarbageScan} in steps, with a compaction
+ * of each range that is worth it. One thread at a time compacts, and any thread may report a
+ * reason.
+ */
+final class ManualCompactor implements AutoCloseable {
+
+    /** What is left after a step. */
+    enum Progress {
+        /** Another step can follow at once. */
+        MORE,
+        /** A pass waits for its time, for a view, or for free space. */
+        LATER,
+        DONE
+    }
+
+    /** The least time from a pass of a family to its next. */
+    private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
+
+    /** That pause is also so many times as long as the pass has worked. */
+    private static final int PAUSE_FACTOR = 30;
+
+    /** With less free space, passes after deletes neither pause nor rest. */
+    private static final long LOW_SPACE_BYTES = 256 << 20;
+
+    /** Half of the size of the files that a compaction makes. */
+    private static final long SMALL_FILE_BYTES_MAX = 32 << 20;
+
+    static final int SMALL_FILES_MAX = 128;
+    private static final int MERGED_FILES = 64;
+
+    /** More than RocksDB writes in one step of a compaction, before it deletes the old files. */
+    private static final long STEP_BYTES_MAX = 2L << 30;
+
+    /** What manual compaction leaves free for flushes and the journal. */
+    private static final long FREE_BYTES_MIN = 8 << 20;
+
+    private final RocksDB db;
+    private final File directory;
+    private final List<FamilyPasses> families;
+    private final FamilyPasses changes;
+    private final CompactRangeOptions options =
+            new CompactRangeOptions()
+                    .setExclusiveManualCompaction(false)
+                    .setBottommostLevelCompaction(
+                            CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+
+    private volatile boolean mayHaveSmallFiles = true;
+
+    ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
+        this.db = db;
+        this.directory = new File(db.getName());
+        // History first, because its compaction needs next to no space.
+        this.families =
+                Stream.of(
+                                ColumnFamily.CHANGES,
+                                ColumnFamily.HISTORY,
+                                ColumnFamily.LATEST,
+                                ColumnFamily.META)
+                        .map(family -> new FamilyPasses(family, handles.apply(family)))
+                        .toList();
+        this.changes = families.getFirst();
+        // RocksDB makes the flag at its first use, and must have it before a compaction begins.
+        options.setCanceled(false);
+    }
+
+    /** Notes what a written batch may have left behind. Returns whether there is a new reason. */
+    boolean isDueAfter(RocksBatch batch) {
+        boolean isNew = false;
+        for (FamilyPasses of : families) {
+            boolean deletes = batch.deletesIn(of.family);
+            boolean mayOverwrite = batch.putsIn(of.family) && of != changes;
+            if (deletes) of.hasDeletes = true;
+            if (of.isRequested || !(deletes || mayOverwrite)) continue;
+            of.isRequested = true;
+            isNew = true;
+        }
+        return isNew;
+    }
+
+    /** The store may have been flushed many times. */
+    void checkFiles() {
+        mayHaveSmallFiles = true;
+    }
+
+    /** Whether the disk is nearly full. */
+    boolean isShortOfSpace() {
+        return freeBytes() < LOW_SPACE_BYTES;
+    }
+
+    /** A file system that gives no statistics counts as having free space. */
+    long freeBytes() {
+        long free = directory.getUsableSpace();
+        return free == 0 && directory.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
+    }
+
+    /** Does one bounded piece of what is due. Waits for the disk. */
+    Progress step() throws RocksDBException {
+        for (FamilyPasses of : families) {
+            if (of.isDue() && of.step()) return Progress.MORE;
+        }
+        if (mayHaveSmallFiles) {
+            mayHaveSmallFiles = false;
+            if (mergeSmallFiles()) checkFiles();
+            return Progress.MORE;
+        }
+        return families.stream().anyMatch(of -> of.isRequested) ? Progress.LATER : Progress.DONE;
+    }
+
+    /** Does all that is possible now, without pauses. */
+    void compactNow() throws RocksDBException {
+        for (FamilyPasses of : families) {
+            while (of.step() && of.isRunning) {}
+        }
+        while (mergeSmallFiles()) {}
+    }
+
+    /** The passes over one family. */
+    private final class FamilyPasses {
+        private final ColumnFamily family;
+        private final ColumnFamilyHandle handle;
+        private final GarbageScan scan;
+
+        /** Nobody knows what was removed before the store was opened. */
+        private volatile boolean isRequested = true;
+
+        private volatile boolean hasDeletes;
+        private boolean isRunning;
+
+        /** The next pass waits for the views before this sequence number; 0 if it is not set. */
+        private long awaitedSequence;
+
+        private byte[] next = GarbageScan.FIRST;
+        private long workedNanos;
+        private long endedNanos = System.nanoTime();
+
+        FamilyPasses(ColumnFamily family, ColumnFamilyHandle handle) {
+            this.family = family;
+            this.handle = handle;
+            this.scan = new GarbageScan(db, handle, ManualCompactor.this::isShortOfSpace);
+        }
+
+        boolean isDue() {
+            if (isRunning || !isRequested) return isRunning;
+            long pause = Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * workedNanos);
+            return System.nanoTime() - endedNanos >= pause || (hasDeletes && isShortOfSpace());
+        }
+
+        /** Returns false if it waits for a view. */
+        boolean step() throws RocksDBException {
+            if (!isRunning && !begin()) return false;
+            long begun = System.nanoTime();
+            // A step that fails ends its pass.
+            isRunning = false;
+            try {
+                GarbageScan.Usage range = scan.next(next);
+                if (range.isWorthCompacting()) compact(range);
+                next = range.to;
+                // History is removed from its front, so a long run of live rows ends the
+                // search.
+                boolean isRestLive = this == changes && !range.isWorthCompacting();
+                isRunning = !range.isLast() && !isRestLive;
+                return true;
+            } finally {
+                endedNanos = System.nanoTime();
+                workedNanos += endedNanos - begun;
+            }
+        }
+
+        /** A compaction would write the removed rows anew for an older view, and free nothing. */
+        private boolean begin() throws RocksDBException {
+            if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();
+            if (oldestView() < awaitedSequence) return false;
+            awaitedSequence = 0;
+            isRequested = false;
+            hasDeletes = false;
+            next = GarbageScan.FIRST;
+            workedNanos = 0;
+            return true;
+        }
+
+        private void compact(GarbageScan.Usage range) throws RocksDBException {
+            double livePart = (double) range.liveBytes / range.storedBytes;
+            boolean isFreed = false;
+            try {
+                if (!hasSpaceFor((long) (livePart * bytesOfFilesAround(range)))) return;
+                boolean isInView = oldestView() < db.getLatestSequenceNumber();
+                db.compactRange(handle, range.from, range.to, options);
+                isFreed = !isInView;
+            } finally {
+                if (!isFreed) isRequested = true;
+            }
+        }
+
+        /** The size of all that lies between the ends of the files that reach into a range. */
+        private long bytesOfFilesAround(GarbageScan.Usage range) {
+            byte[] from = range.from;
+            byte[] to = range.to;
+            for (SstFileMetaData file : files().toList()) {
+                if (isBefore(file.largestKey(), range.from)) continue;
+                if (isBefore(range.to, file.smallestKey())) continue;
+                if (isBefore(file.smallestKey(), from)) from = file.smallestKey();
+                if (isBefore(to, file.largestKey())) to = file.largestKey();
+            }
+            return scan.storedBytes(from, to);
+        }
+
+        private Stream<SstFileMetaData> files() {
+            return db.getColumnFamilyMetaData(handle).levels().stream()
+                    .flatMap(level -> level.files().stream());
+        }
+    }
+
+    private static boolean isBefore(byte[] one, byte[] other) {
+        return Arrays.compareUnsigned(one, other) < 0;
+    }
+
+    /** The sequence number of the oldest view; the highest possible value if there is none. */
+    private long oldestView() throws RocksDBException {
+        long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
+        return oldest > 0 ? oldest : Long.MAX_VALUE;
+    }
+
+    /** A view's cursor keeps all old files until it is closed, so then no step frees any. */
+    private boolean hasSpaceFor(long bytes) throws RocksDBException {
+        boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;
+        long needed = hasViews ? bytes : Math.min(bytes, STEP_BYTES_MAX);
+        return freeBytes() > needed + FREE_BYTES_MIN;
+    }
+
+    /**
+     * Merges some small files if there are too many. That writes all between them anew too, so it
+     * takes those that lie closest together. Returns whether that left fewer.
+     */
+    private boolean mergeSmallFiles() throws RocksDBException {
+        List<SstFileMetaData> small = smallFiles();
+        if (small.size() <= SMALL_FILES_MAX) return false;
+        List<SstFileMetaData> closest =
+                small.stream()
+                        .gather(Gatherers.windowFixed(MERGED_FILES))
+                        .filter(files -> files.size() == MERGED_FILES)
+                        .min(Comparator.comparingLong(this::bytesSpannedBy))
+                        .orElseThrow();
+        if (isShortOfSpace() || !hasSpaceFor(bytesSpannedBy(closest))) return false;
+        db.compactRange(
+                changes.handle,
+                closest.getFirst().smallestKey(),
+                closest.getLast().largestKey(),
+                options);
+        return smallFiles().size() < small.size();
+    }
+
+    private long bytesSpannedBy(List<SstFileMetaData> files) {
+        return changes.scan.storedBytes(
+                files.getFirst().smallestKey(), files.getLast().largestKey());
+    }
+
+    private List<SstFileMetaData> smallFiles() {
+        return changes.files()
+                .filter(file -> file.size() <= SMALL_FILE_BYTES_MAX)
+                .sorted(Comparator.comparing(SstFileMetaData::smallestKey, Arrays::compareUnsigned))
+                .toList();
+    }
+
+    /** Cancels the work, so that the store can close. Any thread may call it. */
+    synchronized void cancel() {
+        if (options.isOwningHandle()) options.setCanceled(true);
+    }
+
+    @Override
+    public synchronized void close() {
+        options.close();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.adapter.udp;
+
+import io.netty.channel.EventLoop;
+import io.quorate.core.NodeId;
+import io.quorate.core.swim.Swim;
+import io.quorate.core.swim.SwimEffect;
+import io.quorate.core.swim.SwimInput;
+import io.quorate.core.swim.SwimMessage;
+import io.quorate.core.swim.SwimTransport;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Gives {@link Swim} a clock, a timer and its two transports. Owned by the loop. */
+public final class FailureDetector {
+
+    /** What the detector needs of its node. Called on the loop. */
+    public interface Host {
+
+        /** Where the member has proved who it is. Datagrams go nowhere else, responses included. */
+        Optional<InetSocketAddress> addressOf(NodeId member);
+
+        /** Sends a message on the link to the member, if that is open. */
+        void sendOnLink(NodeId member, ByteBuffer message);
+
+        /** See {@link SwimInput.Tick}. */
+        List<NodeId> activePeers();
+
+        /** A member's liveness has changed. */
+        void livenessChanged(SwimEffect.LivenessChanged change);
+
+        /** Bytes have arrived that are no message of this cluster. */
+        void dropped();
+    }
+
+    private final EventLoop loop;
+    private final Executor guard;
+    private final Swim swim;
+    private final SwimCodec codec;
+    private final Host host;
+    private final UdpPort port = new UdpPort(bytes -> received(bytes, SwimTransport.DATAGRAM));
+    private Optional<Future<?>> alarm = Optional.empty();
+    private long alarmNanos;
+
+    /**
+     * @param guard runs a step at once, and ends the process if it throws
+     */
+    public FailureDetector(EventLoop loop, Executor guard, Swim swim, SwimCodec codec, Host host) {
+        this.loop = loop;
+        this.guard = guard;
+        this.swim = swim;
+        this.codec = codec;
+        this.host = host;
+    }
+
+    /** Uses datagrams too, if the port is free. Not on the loop. */
+    public void listen(InetSocketAddress address) {
+        port.bind(loop, address);
+    }
+
+    /** Handles received bytes, which may be anything. */
+    public void received(ByteBuffer bytes, SwimTransport transport) {
+        codec.decode(bytes)
+                .ifPresentOrElse(
+                        message -> step(new SwimInput.Received(message, transport)), host::dropped);
+    }
+
+    /** Makes a step, and carries its effects out. */
+    public void step(SwimInput input) {
+        guard.execute(
+                () -> {
+                    swim.step(System.nanoTime(), input).forEach(this::execute);
+                    wakeAt(swim.wakeNanos());
+                });
+    }
+
+    private void execute(SwimEffect effect) {
+        switch (effect) {
+            case SwimEffect.Send(SwimMessage message, SwimTransport transport) ->
+                    send(message.to(), codec.encode(message), transport);
+            case SwimEffect.LivenessChanged change -> host.livenessChanged(change);
+        }
+    }
+
+    private void send(NodeId to, ByteBuffer bytes, SwimTransport transport) {
+        switch (transport) {
+            case DATAGRAM -> host.addressOf(to).ifPresent(address -> port.send(address, bytes));
+            case LINK -> host.sendOnLink(to, bytes);
+        }
+    }
+
+    private void wakeAt(long nanos) {
+        if ((alarm.isPresent() && nanos == alarmNanos) || loop.isShuttingDown()) return;
+        alarm.ifPresent(other -> other.cancel(false));
+        alarmNanos = nanos;
+        alarm =
+                Optional.of(
+                        loop.schedule(this::wake, nanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+    }
+
+    private void wake() {
+        alarm = Optional.empty();
+        step(new SwimInput.Tick(host.activePeers()));
+    }
+}

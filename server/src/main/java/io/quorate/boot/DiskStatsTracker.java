@@ -1,0 +1,76 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.GroupStorageStats;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.journal.Journal;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Disk statistics, such as the journal's size and fsync time. The journal's thread updates them
+ * after each batch, and any thread may read them.
+ */
+final class DiskStatsTracker {
+
+    /** The average covers about this many syncs. */
+    private static final int AVERAGED_SYNCS = 16;
+
+    private final Journal journal;
+    private final Map<GroupId, Long> firstIndexes = new ConcurrentHashMap<>();
+    private volatile long journalBytes;
+    private volatile long journalSyncNanos;
+
+    /** Called before the journal's thread starts. */
+    DiskStatsTracker(Journal journal, Directory directory) {
+        this.journal = journal;
+        this.journalBytes = journal.bytes();
+        changed(GroupId.FIRST);
+        directory.locations().forEach(location -> changed(location.group()));
+    }
+
+    /** A group's part of the journal has changed. Called on the journal's thread. */
+    void changed(GroupId group) {
+        firstIndexes.put(group, journal.firstIndex(group));
+    }
+
+    /** A batch became durable. Called on the journal's thread. */
+    void synced(long nanos) {
+        long before = journalSyncNanos;
+        journalSyncNanos = before == 0 ? nanos : before + (nanos - before) / AVERAGED_SYNCS;
+        journalBytes = journal.bytes();
+        changed(GroupId.FIRST);
+    }
+
+    /** A group has ended. */
+    void remove(GroupId group) {
+        firstIndexes.remove(group);
+    }
+
+    /** The statistics as one group sees them. */
+    GroupStorageStats of(GroupId group, KeyValueMachine state) {
+        return new GroupStorageStats() {
+            @Override
+            public long journalSyncMicros() {
+                return journalSyncNanos / 1_000;
+            }
+
+            @Override
+            public long journalFirstIndex() {
+                return firstIndexes.getOrDefault(group, 1L);
+            }
+
+            @Override
+            public long journalBytes() {
+                return journalBytes;
+            }
+
+            @Override
+            public long storeBytes() {
+                return state.storeBytes();
+            }
+        };
+    }
+}

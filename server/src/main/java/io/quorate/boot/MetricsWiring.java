@@ -1,0 +1,132 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.GroupStorageStats;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.memory.CallMemoryStats;
+import io.quorate.adapter.grpc.peer.PeerListener;
+import io.quorate.adapter.metrics.CallsSample;
+import io.quorate.adapter.metrics.DiskSample;
+import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.adapter.metrics.StoreSample;
+import io.quorate.adapter.rocks.RocksStats;
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.core.NodeId;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Passes statistics from the adapters to the metrics, because these do not know each other. */
+final class MetricsWiring {
+
+    private MetricsWiring() {}
+
+    static StoreListener store(NodeMetrics metrics) {
+        return new StoreListener() {
+            @Override
+            public void wrote(long nanos) {
+                metrics.disk().committed(nanos);
+            }
+
+            @Override
+            public void flushed(long nanos) {
+                metrics.disk().flushed(nanos);
+            }
+        };
+    }
+
+    static PeerListener peers(NodeMetrics metrics) {
+        return new PeerListener() {
+            @Override
+            public void connected(NodeId peer, boolean isConnected) {
+                metrics.peers().connected(peer, isConnected);
+            }
+
+            @Override
+            public void roundTripTook(NodeId peer, long nanos) {
+                metrics.peers().roundTripTook(peer, nanos);
+            }
+
+            @Override
+            public void sent(NodeId peer, long bytes) {
+                metrics.peers().sent(peer, bytes);
+            }
+
+            @Override
+            public void dropped(NodeId peer) {
+                metrics.peers().dropped(peer);
+            }
+        };
+    }
+
+    static CallsSample calls(CallMemoryStats now) {
+        return new CallsSample(now.open(), now.requestBytes(), now.responseBytes(), now.views());
+    }
+
+    static CallListener calls(NodeMetrics metrics) {
+        return new CallListener() {
+            @Override
+            public void handled(
+                    String service, String method, Shape shape, String code, long nanos) {
+                switch (shape) {
+                    case UNARY -> metrics.calls().handled(service, method, code, nanos);
+                    case STREAM -> metrics.calls().handled(service, method, code);
+                }
+            }
+
+            @Override
+            public void pipelined(Kind kind, int operations, long nanos) {
+                switch (kind) {
+                    case READ -> metrics.calls().pipelinedReads(operations, nanos);
+                    case WRITE -> metrics.calls().pipelinedWrites(operations, nanos);
+                }
+            }
+
+            @Override
+            public void commandRejected(String reason) {
+                metrics.calls().commandRejected(reason);
+            }
+        };
+    }
+
+    static DiskSample disk(GroupStorageStats stats, Path dataDir) {
+        long free = 0;
+        long size = 0;
+        try {
+            var files = Files.getFileStore(dataDir);
+            free = files.getUsableSpace();
+            size = files.getTotalSpace();
+        } catch (IOException unknown) {
+            // If a file system does not tell its size, 0 of 0 bytes are left.
+        }
+        return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
+    }
+
+    static Optional<StoreSample> stores(Stream<HostedReplica> replicas) {
+        return replicas.flatMap(replica -> replica.storeStats().stream())
+                .map(MetricsWiring::store)
+                .reduce(StoreSample::plus);
+    }
+
+    private static StoreSample store(RocksStats stats) {
+        return new StoreSample(
+                stats.families().stream().map(MetricsWiring::family).toList(),
+                stats.cacheBytes(),
+                stats.flushes(),
+                stats.compactions(),
+                stats.isWriteStopped(),
+                stats.backgroundErrors());
+    }
+
+    private static StoreSample.Family family(RocksStats.FamilyStats family) {
+        return new StoreSample.Family(
+                family.name(),
+                family.keys(),
+                family.fileBytes(),
+                family.newFiles(),
+                family.memtableBytes(),
+                family.compactionPendingBytes());
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.file.DiskReserve;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs a node, and starts it again in this process if a disk quota has stopped its store and there
+ * is free space again. RocksDB goes on by itself after a full disk, but after a used-up quota only
+ * a new opening helps. That loses what the store has in memory, so the node replays its journal, as
+ * at any start. Any thread may close it.
+ */
+final class NodeSupervisor implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
+
+    /** The time between two checks of the store. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
+
+    /**
+     * The minimum time between two restarts. A large compaction may use up the quota again at once,
+     * and the node should then mostly serve reads.
+     */
+    private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
+
+    /** The next node needs the data directory, so it waits for the check of a large snapshot. */
+    private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
+
+    private final KvdConfig config;
+    private final Consumer<Throwable> fatal;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Empty while the next node starts, because the heap may be too small for two. */
+    private volatile Optional<Node> node;
+
+    private NodeSupervisor(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+        this.config = config;
+        this.fatal = fatal;
+        this.node = Optional.of(Node.start(config, fatal));
+    }
+
+    /** Starts a node as {@link Node#start} does. */
+    static NodeSupervisor start(KvdConfig config, Consumer<Throwable> fatal)
+            throws StartupException {
+        var supervisor = new NodeSupervisor(config, fatal);
+        Thread.ofPlatform()
+                .name("restarting")
+                .uncaughtExceptionHandler((_, failure) -> fatal.accept(failure))
+                .start(supervisor::run);
+        return supervisor;
+    }
+
+    private void run() {
+        try {
+            Duration pause = CHECK_INTERVAL;
+            while (!closed.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
+                if (node.filter(Node::isStoppedByQuota).isEmpty()) {
+                    pause = CHECK_INTERVAL;
+                } else if (DiskReserve.probeFreeSpace(config.node().dataDir())) {
+                    restart();
+                    pause = RESTART_INTERVAL_MIN;
+                } else if (pause.compareTo(RESTART_INTERVAL_MIN) < 0) {
+                    // A trial uses the quota up for a moment, also for others who share it.
+                    pause = pause.plus(CHECK_INTERVAL);
+                }
+            }
+        } catch (StartupException | InterruptedException failure) {
+            fatal.accept(failure);
+        }
+    }
+
+    private synchronized void restart() throws StartupException {
+        if (closed.getCount() == 0) return;
+        LOG.warn("a disk quota stopped the store, and there is room again: this node restarts");
+        node.ifPresent(old -> old.close(SNAPSHOT_WORK_MAX));
+        node = Optional.empty();
+        node = Optional.of(Node.start(config, fatal));
+    }
+
+    /** Stops the node, after a restart that is under way. */
+    @Override
+    public synchronized void close() {
+        closed.countDown();
+        node.ifPresent(Node::close);
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.raft.RaftConfig;
+import io.quorate.core.raft.RaftConfig.ReadLease;
+import io.quorate.core.raft.RaftEngine;
+
+import java.security.SecureRandom;
+import java.util.SplittableRandom;
+
+/** The parts for {@code --engine raft}: the engine and the codec of its messages. */
+final class RaftFactory {
+
+    private RaftFactory() {}
+
+    static Engine engine(
+            NodeId self, KvdConfig.Consensus config, RecoveredState recovered, LogMemory memory) {
+        // If members drew the same timeouts, every election would split the votes.
+        var random = new SplittableRandom(new SecureRandom().nextLong());
+        return new RaftEngine(raftConfig(config), self, recovered, random, memory);
+    }
+
+    static PeerCodec codec() {
+        return new RaftCodec();
+    }
+
+    private static RaftConfig raftConfig(KvdConfig.Consensus config) {
+        return RaftConfig.defaults()
+                .withTimes(config.electionTimeout().toNanos(), config.heartbeat().toNanos())
+                .with(
+                        switch (config.leaderLease()) {
+                            case ON -> ReadLease.ON;
+                            case OFF -> ReadLease.OFF;
+                        });
+    }
+}

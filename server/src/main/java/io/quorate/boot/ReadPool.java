@@ -1,0 +1,43 @@
+package io.quorate.boot;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Threads for work that would block the loop: ranges, reads of the past, and pages of watches. An
+ * unexpected failure there, such as a corrupt block, ends the process as it would on the loop,
+ * because its callers would otherwise wait for ever.
+ */
+final class ReadPool {
+
+    private static final int THREADS = 2;
+
+    private ReadPool() {}
+
+    /**
+     * Starts the threads.
+     *
+     * @param isStopping whether the loop, which takes the responses, has ended or is about to
+     * @param fatal learns of what a task throws; it must end the process
+     */
+    static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
+        return Executors.newFixedThreadPool(
+                THREADS,
+                Thread.ofPlatform()
+                        .name("pool-", 1)
+                        .uncaughtExceptionHandler(
+                                (_, failure) -> {
+                                    if (!isRejectedByStoppedLoop(failure, isStopping))
+                                        fatal.accept(failure);
+                                })
+                        .factory());
+    }
+
+    /** Whether a task only failed to deliver its response, because the loop had ended. */
+    private static boolean isRejectedByStoppedLoop(Throwable failure, BooleanSupplier isStopping) {
+        return failure instanceof RejectedExecutionException && isStopping.getAsBoolean();
+    }
+}

@@ -1,0 +1,160 @@
+package io.quorate.boot;
+
+import io.netty.channel.EventLoop;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.config.Quantities;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.boot.console.RecentEvents.Kind;
+import io.quorate.boot.storage.JournalBinding;
+import io.quorate.boot.storage.NodeStorage;
+import io.quorate.core.NodeId;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.node.LostDiskGuard;
+import io.quorate.replica.watch.WatchHub;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Refuses clients while the cluster rejects this node because it has lost its disk. It also stores
+ * and logs the status of the data directory. Runs on the loop.
+ */
+final class ServingGate implements LostDiskGuard.Owner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
+
+    /** How long to wait before the status is written again. */
+    static final long RETRY_SECONDS = 5;
+
+    private final KvdConfig config;
+    private final NodeStorage storage;
+    private final GroupScheduler scheduler;
+    private final EventLoop eventLoop;
+    private final RecentEvents events;
+    private final Set<WatchHub> watches = new LinkedHashSet<>();
+    private volatile DataDirStatus current;
+
+    ServingGate(
+            KvdConfig config,
+            NodeStorage storage,
+            GroupScheduler scheduler,
+            EventLoop eventLoop,
+            RecentEvents events) {
+        this.config = config;
+        this.storage = storage;
+        this.scheduler = scheduler;
+        this.eventLoop = eventLoop;
+        this.events = events;
+        this.current = storage.binding().status();
+    }
+
+    /** Creates the guard with the status that is on the disk. */
+    LostDiskGuard lostDiskGuard() {
+        var lostDiskGuard =
+                new LostDiskGuard(
+                        config.id(),
+                        storage.binding().status(),
+                        storage.recovered().members(),
+                        config.cluster().newClusterWait().toNanos(),
+                        this);
+        logStatus(lostDiskGuard.status());
+        return lostDiskGuard;
+    }
+
+    /** Whether the other members refuse this node. Any thread may call this. */
+    boolean isRefused() {
+        return current instanceof DataDirStatus.Refused;
+    }
+
+    /** Registers the watches of a group, because they serve its state too. */
+    void register(WatchHub hub) {
+        watches.add(hub);
+        if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
+    }
+
+    /** The group of these watches has ended. */
+    void unregister(WatchHub hub) {
+        watches.remove(hub);
+    }
+
+    @Override
+    public void statusChanged(DataDirStatus status) {
+        current = status;
+        write(status);
+        logStatus(status);
+        if (status instanceof DataDirStatus.Refused refused) {
+            refuseClients(refused.by());
+        } else if (scheduler.isRefusing()) {
+            scheduler.refuseAll(Optional.empty());
+            watches.forEach(WatchHub::installed);
+        }
+    }
+
+    /**
+     * Writes a status to the disk, unless it has changed since. If the disk is full, this tries
+     * again later.
+     */
+    private void write(DataDirStatus status) {
+        if (!status.equals(current)) return;
+        try {
+            new JournalBinding(storage.journal().identity(), status)
+                    .write(storage.directory().path());
+        } catch (IOException e) {
+            LOG.error(
+                    "cannot write the file '{}', and tries again in {} s: {}",
+                    JournalBinding.FILE,
+                    RETRY_SECONDS,
+                    e.toString());
+            eventLoop.schedule(() -> write(status), RETRY_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void refuseClients(NodeId knownBy) {
+        scheduler.refuseAll(Optional.of(new Failure.DiskLost(knownBy)));
+        watches.forEach(WatchHub::quarantined);
+    }
+
+    private void logStatus(DataDirStatus status) {
+        switch (status) {
+            case DataDirStatus.Confirmed _ -> {}
+            case DataDirStatus.New _ ->
+                    LOG.info(
+                            "the data directory is new: this node takes part as soon as every other"
+                                    + " member has accepted it, or after {} without those that do"
+                                    + " not answer",
+                            Quantities.format(config.cluster().newClusterWait()));
+            case DataDirStatus.Unconfirmed _ -> {
+                // A joining node is accepted by members that have their disks, so lost disks of
+                // others do not matter.
+                if (config.isJoining()) return;
+                LOG.warn(
+                        "this node now takes part, although not every member has answered. If the"
+                                + " cluster is not new and other members have lost their disks too,"
+                                + " stop this node, and first start the members that still have"
+                                + " their disks");
+            }
+            case DataDirStatus.Refused(NodeId by) -> {
+                LOG.error(
+                        "this node has lost its data directory ({} knows it by another one), and"
+                                + " takes no part in the cluster. Replace it: 'kvctl member"
+                                + " replace {} NEW-NAME=HOST:PORT'. If a majority has lost its"
+                                + " disks, see 'Recover from lost disks' in docs/operating.md",
+                        by,
+                        config.id());
+                events.add(
+                        Kind.ALARM,
+                        "this node has lost its data directory ("
+                                + by
+                                + " knows another one), and takes no part in the cluster");
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.peer.ProbeLinks;
+import io.quorate.adapter.udp.FailureDetector;
+import io.quorate.adapter.udp.SwimCodec;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.core.NodeId;
+import io.quorate.core.swim.MemberLiveness;
+import io.quorate.core.swim.Swim;
+import io.quorate.core.swim.SwimEffect;
+import io.quorate.core.swim.SwimInput;
+import io.quorate.core.swim.SwimStatus;
+import io.quorate.core.swim.SwimTransport;
+import io.quorate.replica.api.ReplicaInput;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/**
+ * Connects the SWIM failure detector to the peer links, the replicas and the log. Owned by the
+ * loop.
+ */
+final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SwimWiring.class);
+
+    /** Faster probes would cost an idle node more than they are worth. */
+    private static final long PERIOD_NANOS_MIN = 200_000_000;
+
+    /** A heartbeat is at least a round trip, so operators of slow networks have set it. */
+    private static final int HEARTBEATS_PER_PERIOD = 4;
+
+    private final NodeContext node;
+    private final ProbeLinks links;
+    private final long periodNanos;
+    private final Swim swim;
+    private final FailureDetector detector;
+
+    SwimWiring(NodeContext node) {
+        KvdConfig config = node.config();
+        long heartbeats = HEARTBEATS_PER_PERIOD * config.consensus().heartbeat().toNanos();
+        var codec = new SwimCodec(config.cluster().id());
+        this.node = node;
+        this.links = node.peers().directory().probes();
+        this.periodNanos = Math.max(PERIOD_NANOS_MIN, heartbeats);
+        this.swim = new Swim(config.id(), periodNanos, new SplittableRandom());
+        this.detector =
+                new FailureDetector(node.eventLoop(), node.loop()::guard, swim, codec, this);
+        links.attach(this);
+    }
+
+    /** Takes the UDP port that has the number of the peers' TCP port. Not on the loop. */
+    void listen() {
+        detector.listen(node.config().addresses().peerListen().toSocketAddress());
+    }
+
+    SwimStatus status() {
+        return swim.status();
+    }
+
+    @Override
+    public void probe(List<NodeId> peers) {
+        detector.step(new SwimInput.Peers(peers));
+    }
+
+    @Override
+    public void linked(NodeId peer) {
+        detector.step(new SwimInput.Linked(peer));
+    }
+
+    @Override
+    public void received(ByteBuffer message) {
+        detector.received(message, SwimTransport.LINK);
+    }
+
+    @Override
+    public MemberLiveness on(NodeId peer) {
+        return status().on(peer);
+    }
+
+    @Override
+    public Optional<InetSocketAddress> addressOf(NodeId member) {
+        return links.addressOf(member);
+    }
+
+    @Override
+    public void sendOnLink(NodeId member, ByteBuffer message) {
+        links.send(member, message);
+    }
+
+    @Override
+    public List<NodeId> activePeers() {
+        return links.activeWithin(periodNanos / 2);
+    }
+
+    @Override
+    public void livenessChanged(SwimEffect.LivenessChanged change) {
+        SwimStatus now = status();
+        node.loop()
+                .postAll(
+                        new ReplicaInput.Liveness(
+                                now.all(MemberLiveness.SUSPECT), now.all(MemberLiveness.DEAD)));
+        node.metrics().liveness().verdictChanged(change.now());
+        if (change.now() == MemberLiveness.DEAD) {
+            report(change.member() + " answers no probes, and counts as dead");
+        } else if (change.now() == MemberLiveness.ALIVE && change.before() == MemberLiveness.DEAD) {
+            report(change.member() + " is alive again");
+        }
+    }
+
+    private void report(String message) {
+        LOG.info("{}", message);
+        node.events().add(RecentEvents.Kind.MEMBERS, message);
+    }
+
+    @Override
+    public void dropped() {
+        node.metrics().liveness().dropped();
+    }
+}

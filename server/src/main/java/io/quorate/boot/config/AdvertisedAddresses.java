@@ -1,0 +1,63 @@
+package io.quorate.boot.config;
+
+import io.quorate.core.engine.Members;
+import io.quorate.wire.Address;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks whether other machines can reach the addresses that this node advertises. */
+public final class AdvertisedAddresses {
+
+    private AdvertisedAddresses() {}
+
+    /** Warnings for the operator; empty if there are none. */
+    public static List<String> warnings(KvdConfig config) {
+        List<String> warnings = new ArrayList<>();
+        HostPort client = config.addresses().advertiseClient();
+        HostPort peer = config.advertisePeer();
+        if (isLoopback(client) && !isLoopback(peer)) {
+            warnings.add(
+                    "CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial "
+                            + client
+                            + ", which is their own machine, while its peers dial "
+                            + peer
+                            + ". Set --client-listen or --advertise-client to an address that they"
+                            + " reach");
+        }
+        if (config.isJoining()
+                && config.addresses().peerListen().isWildcard()
+                && isLoopback(peer)) {
+            warnings.add(
+                    "OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
+                            + " interfaces, but tells members to dial "
+                            + peer
+                            + ", which is their own machine, and clients to dial "
+                            + client
+                            + ". Set --advertise-peer (KVD_ADVERTISE_PEER) to this node's address"
+                            + " in 'kvctl member add'");
+        }
+        for (HostPort each : List.of(client, peer)) {
+            if (!Address.isFit(each.toString())) {
+                warnings.add(
+                        "this node tells others to dial "
+                                + each
+                                + ", which is no valid address: change it");
+            }
+        }
+        return warnings;
+    }
+
+    /** Warnings about ids in {@code --moved-to} that are not members. */
+    public static List<String> unknownMovedMembers(KvdConfig config, Members members) {
+        if (members.isEmpty()) return List.of();
+        return config.addresses().movedTo().keySet().stream()
+                .filter(id -> members.find(id).isEmpty())
+                .map(id -> "--moved-to names " + id + ", which is not a member: " + members.ids())
+                .toList();
+    }
+
+    private static boolean isLoopback(HostPort address) {
+        return new Address(address.host(), address.port()).isLoopback();
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.boot.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The settings from {@code KVD_*} environment variables. Unknown variables are refused, because a
+ * typo in {@code KVD_INITIAL_CLUSTER} would silently make a cluster of one node. Variables that
+ * Kubernetes sets for neighbouring services are ignored. For a service named {@code kvd-0} these
+ * are {@code KVD_0_SERVICE_HOST}, {@code KVD_0_SERVICE_PORT}, {@code KVD_0_PORT=tcp://...} and
+ * others.
+ *
+ * @param settings the settings in the environment
+ * @param problems what is wrong with them, one line each
+ */
+record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> problems) {
+
+    /**
+     * Variables to ignore: the launcher's JVM options, and what Kubernetes sets in every container
+     * near a service named kvd.
+     */
+    private static final Pattern IGNORED =
+            Pattern.compile("KVD_(JAVA_OPTS|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_.*)");
+
+    /** What Kubernetes sets near a service whose name begins with kvd. */
+    private static final Pattern KUBERNETES_SERVICE =
+            Pattern.compile(
+                    "KVD_\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
+                            + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
+
+    /** The name alone could also be a typo, so the value decides. */
+    private static final Pattern KUBERNETES_SERVICE_PORT = Pattern.compile("KVD_\\w+_PORT");
+
+    private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.*");
+
+    private static boolean isSetting(String name, String value) {
+        boolean isLink =
+                KUBERNETES_SERVICE_PORT.matcher(name).matches() && LINK.matcher(value).matches();
+        return !isLink
+                && !IGNORED.matcher(name).matches()
+                && !KUBERNETES_SERVICE.matcher(name).matches();
+    }
+
+    static EnvironmentSettings read(Map<String, String> variables) {
+        Map<Setting, RawSetting> settings = new TreeMap<>();
+        Map<String, String> unknown = new TreeMap<>();
+        for (var variable : variables.entrySet()) {
+            String name = variable.getKey();
+            if (name.startsWith(Setting.VARIABLE_PREFIX) && isSetting(name, variable.getValue())) {
+                unknown.put(name, variable.getValue());
+            }
+        }
+        for (Setting setting : Setting.values()) {
+            String value = unknown.remove(setting.variable());
+            if (value != null) settings.put(setting, new RawSetting(value, setting.variable()));
+        }
+        List<String> problems = new ArrayList<>();
+        for (String name : unknown.keySet()) {
+            problems.add(
+                    "unknown environment variable "
+                            + InvalidSettingException.quoted(name)
+                            + NameSuggestions.hint(name, Setting.variables()));
+        }
+        return new EnvironmentSettings(settings, problems);
+    }
+}

@@ -1,0 +1,28 @@
+package io.quorate.boot.config;
+
+/**
+ * The text of a setting is invalid. The message is one line: what is wrong, and what would be
+ * right.
+ */
+final class InvalidSettingException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    InvalidSettingException(String why) {
+        super(why, null, false, false);
+    }
+
+    /** Quotes a text from outside for a message: shortened, and without control characters. */
+    static String quoted(String text) {
+        var shown = new StringBuilder("'");
+        text.codePoints()
+                .limit(QUOTED_CHARACTERS_MAX)
+                .map(c -> Character.isISOControl(c) || !Character.isDefined(c) ? '?' : c)
+                .forEach(shown::appendCodePoint);
+        if (text.codePointCount(0, text.length()) > QUOTED_CHARACTERS_MAX) shown.append("...");
+        return shown.append('\'').toString();
+    }
+
+    /** How much of a refused text a message repeats, in characters. */
+    private static final int QUOTED_CHARACTERS_MAX = 200;
+}

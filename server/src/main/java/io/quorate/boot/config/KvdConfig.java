@@ -1,0 +1,222 @@
+package io.quorate.boot.config;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.history.HistoryRetention;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The checked, complete and immutable configuration of a node, with one record for each {@link
+ * Setting.Group}.
+ */
+public record KvdConfig(
+        Node node,
+        Cluster cluster,
+        Addresses addresses,
+        Consensus consensus,
+        Storage storage,
+        Operation operation) {
+
+    /**
+     * Who this node is, and where it keeps its data.
+     *
+     * @param id this node; one of the cluster's initial members
+     * @param dataDir the directory for all data of the node, which may not exist yet
+     * @param zone empty if the node names none
+     */
+    public record Node(NodeId id, Path dataDir, String zone) {}
+
+    /**
+     * Which cluster this node belongs to, and how it first enters it.
+     *
+     * @param name distinguishes clusters that have the same members
+     * @param id computed from the name, the members, and the snapshot from which the cluster was
+     *     restored, if any. Every handshake contains it. 0 until a joining node has asked for it
+     * @param initialMembers the first members with their peer addresses; for a joining node, only
+     *     itself
+     * @param join client addresses of members of the cluster to join; empty for a first member
+     * @param restoreFrom the saved snapshot with which all first members begin at their first
+     *     start; empty if there is none, or if the node has already begun
+     * @param newClusterWait how long a member with a new data directory waits for silent members
+     */
+    public record Cluster(
+            String name,
+            long id,
+            SortedMap<NodeId, HostPort> initialMembers,
+            List<HostPort> join,
+            Optional<Path> restoreFrom,
+            Duration newClusterWait) {
+
+        private Cluster withId(long another) {
+            return new Cluster(name, another, initialMembers, join, restoreFrom, newClusterWait);
+        }
+    }
+
+    /**
+     * Where this node listens, and where others connect.
+     *
+     * @param clientListen the address for clients; port 0 lets the system choose
+     * @param peerListen the address for the other members
+     * @param httpListen the address for probes, metrics and the console; port 0 lets the system
+     *     choose
+     * @param advertiseClient the address that clients are told to connect to
+     * @param movedTo the new peer addresses of members that have moved, perhaps of this one
+     */
+    public record Addresses(
+            HostPort clientListen,
+            HostPort peerListen,
+            HostPort httpListen,
+            HostPort advertiseClient,
+            SortedMap<NodeId, HostPort> movedTo) {}
+
+    /**
+     * How the members agree.
+     *
+     * @param engine the consensus engine
+     * @param electionTimeout the least time without a leader after which a follower campaigns
+     * @param leaderLease whether leaders serve reads under a lease
+     * @param heartbeat how often an idle leader sends a heartbeat
+     */
+    public record Consensus(
+            EngineKind engine,
+            Duration electionTimeout,
+            LeaderLease leaderLease,
+            Duration heartbeat) {
+
+        /**
+         * The minimum election timeout of all groups but group 1. With less, a busy node cannot
+         * hold the elections of a hundred groups in time, and each one that fails makes more work.
+         */
+        private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
+
+        /**
+         * The timeouts of a group. They are whole multiples, so that heartbeats still leave
+         * together.
+         */
+        public Consensus forGroup(GroupId group) {
+            if (group.isFirst()) return this;
+            long factor =
+                    Math.ceilDiv(OTHER_GROUP_TIMEOUT_MIN.toNanos(), electionTimeout.toNanos());
+            return new Consensus(
+                    engine,
+                    electionTimeout.multipliedBy(factor),
+                    leaderLease,
+                    heartbeat.multipliedBy(factor));
+        }
+    }
+
+    /**
+     * How much this node keeps, and how fast it reads and sends its state.
+     *
+     * @param journalSegmentBytes the size of the journal's files
+     * @param journalTailBytes how much of the journal is kept for lagging members
+     * @param historyKeep how much history is kept
+     * @param snapshotBytesPerSecond how fast snapshots are sent
+     * @param scrubBytesPerSecond how fast the store is read to find corrupt rows
+     * @param storeCacheBytes how much of the store's files is kept in memory
+     * @param storeMemtableBytes how much new data the store collects in memory before it writes
+     *     files
+     */
+    public record Storage(
+            long journalSegmentBytes,
+            long journalTailBytes,
+            HistoryRetention historyKeep,
+            long snapshotBytesPerSecond,
+            long scrubBytesPerSecond,
+            long storeCacheBytes,
+            long storeMemtableBytes) {}
+
+    /**
+     * What operators see and may do.
+     *
+     * @param consoleWrites whether the console may change keys
+     * @param logLevel how much is logged
+     */
+    public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
+
+    /** Whether a leader may serve reads without asking the other members. */
+    public enum LeaderLease {
+        OFF,
+        ON
+    }
+
+    /** Whether the console's page may change keys. */
+    public enum ConsoleWrites {
+        OFF,
+        ON
+    }
+
+    /** How much is logged, least first. */
+    public enum LogLevel {
+        ERROR,
+        WARN,
+        INFO,
+        DEBUG,
+        TRACE
+    }
+
+    /** This node. */
+    public NodeId id() {
+        return node.id();
+    }
+
+    /** The address at which the other members reach this one. */
+    public HostPort advertisePeer() {
+        return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
+    }
+
+    /** Whether this node joins an existing cluster. */
+    public boolean isJoining() {
+        return !cluster.join().isEmpty();
+    }
+
+    /** The same configuration in this cluster, whose id does not follow from the settings alone. */
+    public KvdConfig withClusterId(long id) {
+        return new KvdConfig(node, cluster.withId(id), addresses, consensus, storage, operation);
+    }
+
+    /**
+     * The members with which the group begins. Once the log names members and addresses, only those
+     * count.
+     */
+    public Members firstMembers() {
+        if (isJoining()) return Members.NONE;
+        var voters = new TreeMap<NodeId, String>();
+        cluster.initialMembers()
+                .forEach((member, address) -> voters.put(member, address.toString()));
+        return Members.ofVoters(voters);
+    }
+
+    /**
+     * The first eight bytes of the SHA-256 of the cluster's name and its sorted members. So nodes
+     * with another list or another name belong to another cluster.
+     */
+    static long clusterId(String clusterName, SortedMap<NodeId, HostPort> initialCluster) {
+        var text = new StringBuilder(clusterName);
+        for (Map.Entry<NodeId, HostPort> member : initialCluster.entrySet()) {
+            text.append('\n').append(member.getKey()).append('=');
+            text.append(member.getValue().canonical());
+        }
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(text.toString().getBytes(StandardCharsets.UTF_8));
+            return ByteBuffer.wrap(digest).getLong();
+        } catch (NoSuchAlgorithmException everyPlatformHasIt) {
+            throw new IllegalStateException(everyPlatformHasIt);
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.quorate.boot.config;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * All settings of {@code kvd}. Each constant defines a setting's default and help text; its names
+ * as a flag, in the environment and in a file follow from the constant's name.
+ */
+enum Setting {
+    ID(
+            Group.NODE,
+            "NAME",
+            fixed("n1"),
+            "This node's name, one of those in --initial-cluster. Default: n1, without a cluster."),
+    DATA_DIR(
+            Group.NODE,
+            "DIR",
+            derived(),
+            "The directory that holds all of the node's data; kvd makes it if it is missing."
+                    + " Default: quorate-data/NAME."),
+    ZONE(
+            Group.NODE,
+            "NAME",
+            derived(),
+            "The rack or availability zone of this node. The copies of a quorum keyspace go to"
+                    + " different zones. Default: one zone for all nodes that name none."),
+    INITIAL_CLUSTER(
+            Group.CLUSTER,
+            "N=H:P,...",
+            derived(),
+            "Each member's name, and the peer address where the other members dial it. Give every"
+                    + " member the same list. Default: this node alone."),
+    JOIN(
+            Group.CLUSTER,
+            "H:P,...",
+            derived(),
+            "Client addresses of members of a running cluster. This new node waits until `kvctl"
+                    + " member add` adds it. Use this flag instead of --initial-cluster."),
+    RESTORE_FROM(
+            Group.CLUSTER,
+            "FILE",
+            derived(),
+            "Begin a new cluster with the data in this file from `kvctl snapshot save`. Give every"
+                    + " member of --initial-cluster the same file and an empty --data-dir. Leave"
+                    + " the flag out after the first start."),
+    NEW_CLUSTER_WAIT(
+            Group.CLUSTER,
+            "DURATION",
+            fixed("15s"),
+            "How long a member with a new --data-dir waits for members that do not answer, before"
+                    + " it begins a cluster without them. They may know that the cluster exists"
+                    + " already, and that this member's disk was lost."),
+    CLUSTER_NAME(
+            Group.CLUSTER,
+            "NAME",
+            fixed("quorate"),
+            "The cluster's name. Members of clusters with different names refuse each other."),
+    CLIENT_LISTEN(
+            Group.ADDRESSES,
+            "HOST:PORT",
+            fixed("127.0.0.1:7101"),
+            "The address where the node listens for clients. Port 0 lets the system choose."),
+    PEER_LISTEN(
+            Group.ADDRESSES,
+            "HOST:PORT",
+            derived(),
+            "The address where the node listens for the other members. Default: this node's address"
+                    + " in --initial-cluster, or else 127.0.0.1:7201."),
+    HTTP_LISTEN(
+            Group.ADDRESSES,
+            "HOST:PORT",
+            fixed("127.0.0.1:7301"),
+            "The address that serves /console, /livez, /readyz and /metrics, to anyone who can"
+                    + " reach it. Port 0 lets the system choose."),
+    ADVERTISE_CLIENT(
+            Group.ADDRESSES,
+            "HOST:PORT",
+            derived(),
+            "The address that the node tells clients to dial. Default: --client-listen; if that is"
+                    + " a wildcard, its port on the host of this node's peer address."),
+    ADVERTISE_PEER(
+            Group.ADDRESSES,
+            "HOST:PORT",
+            derived(),
+            "The address that the other members dial, if a forwarded port makes it differ from"
+                    + " --peer-listen, or if that is a wildcard on a node with --join. It must be"
+                    + " this node's address in --initial-cluster, or in `kvctl member add`."),
+    MOVED_TO(
+            Group.ADDRESSES,
+            "N=H:P,...",
+            derived(),
+            "The new peer addresses of members that have moved, this node or others. Leave"
+                    + " --initial-cluster as it was: it names the cluster. The members find each"
+                    + " other and record the addresses."),
+    ENGINE(
+            Group.CONSENSUS,
+            "ENGINE",
+            fixed("raft"),
+            "The consensus algorithm: raft or paxos. All members need the same one, at every"
+                    + " start."),
+    ELECTION_TIMEOUT(
+            Group.CONSENSUS,
+            "DURATION",
+            fixed("300ms"),
+            "A member stands for election when it has heard nothing from the leader for this long,"
+                    + " or for up to twice as long. Must be more than twice --heartbeat."),
+    LEADER_LEASE(
+            Group.CONSENSUS,
+            "on|off",
+            fixed("off"),
+            "Whether the leader answers linearizable reads without asking the other members, while"
+                    + " they have promised to elect nobody. This is safe only if no two members'"
+                    + " clocks differ in rate by more than 5 percent."),
+    HEARTBEAT(
+            Group.CONSENSUS,
+            "DURATION",
+            fixed("50ms"),
+            "How often an idle leader sends a heartbeat; at least the time of a round trip."),
+    JOURNAL_SEGMENT_SIZE(
+            Group.STORAGE,
+            "SIZE",
+            fixed("64MiB"),
+            "The size of each journal file. The node fills the files ahead of use."),
+    JOURNAL_TAIL(
+            Group.STORAGE,
+            "SIZE",
+            fixed("128MiB"),
+            "How much of the journal the node keeps for members that lag. A member that lags"
+                    + " further gets a snapshot."),
+    HISTORY_KEEP(
+            Group.STORAGE,
+            "DURATION|N",
+            fixed("0"),
+            "How much history the leader keeps: a time, as in 24h, or a number of revisions. Give"
+                    + " every member the same value. 0 keeps all history until `kvctl compact`"
+                    + " removes it."),
+    SNAPSHOT_RATE(
+            Group.STORAGE,
+            "SIZE",
+            fixed("64MiB"),
+            "How much snapshot data the node sends per second to all members together, and as much"
+                    + " again to clients that save a snapshot."),
+    SCRUB_RATE(
+            Group.STORAGE,
+            "SIZE",
+            fixed("2MiB"),
+            "How much of the store the node reads per second, again and again, to find rows that"
+                    + " differ from what was written."),
+    STORE_CACHE_SIZE(
+            Group.STORAGE,
+            "SIZE",
+            fixed("32MiB"),
+            "How much of the store's files the node keeps in memory."),
+    STORE_MEMTABLE_SIZE(
+            Group.STORAGE,
+            "SIZE",
+            fixed("48MiB"),
+            "How much new data the store gathers in memory before it writes files."),
+    CONSOLE_WRITES(
+            Group.OPERATION,
+            "on|off",
+            fixed("off"),
+            "Whether anyone who can reach --http-listen may put and delete keys on the page"
+                    + " /console."),
+    LOG_LEVEL(
+            Group.OPERATION,
+            "LEVEL",
+            fixed("info"),
+            "How much the node logs on standard error: error, warn, info, debug or trace."),
+    CONFIG(
+            Group.OPERATION,
+            "FILE",
+            derived(),
+            "A file of settings, one on each line, as in `data-dir: /var/lib/quorate`.");
+
+    /** The headings of the help, in order. */
+    enum Group {
+        NODE("This node"),
+        CLUSTER("Its cluster"),
+        ADDRESSES("Addresses"),
+        CONSENSUS("Consensus"),
+        STORAGE("Storage"),
+        OPERATION("Operation");
+
+        private final String heading;
+
+        Group(String heading) {
+            this.heading = heading;
+        }
+
+        String heading() {
+            return heading;
+        }
+    }
+
+    private final Group group;
+    private final String placeholder;
+    private final Optional<String> defaultValue;
+    private final String help;
+
+    Setting(Group group, String placeholder, Optional<String> defaultValue, String help) {
+        this.group = group;
+        this.placeholder = placeholder;
+        this.defaultValue = defaultValue;
+        this.help = help;
+    }
+
+    private static Optional<String> fixed(String text) {
+        return Optional.of(text);
+    }
+
+    /** The default depends on other settings. */
+    private static Optional<String> derived() {
+        return Optional.empty();
+    }
+
+    Group group() {
+        return group;
+    }
+
+    /** The placeholder for its value in the help. */
+    String placeholder() {
+        return placeholder;
+    }
+
+    /** Its default; empty if the default depends on other settings. */
+    Optional<String> defaultValue() {
+        return defaultValue;
+    }
+
+    /** Its description in the help. */
+    String help() {
+        return help;
+    }
+
+    /** Its name in a file, as in {@code data-dir}. */
+    String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Its name as a flag, as in {@code --data-dir}. */
+    String flag() {
+        return "--" + key();
+    }
+
+    /** Its name in the environment, as in {@code KVD_DATA_DIR}. */
+    String variable() {
+        return VARIABLE_PREFIX + name();
+    }
+
+    /** What the names in the environment begin with. */
+    static final String VARIABLE_PREFIX = "KVD_";
+
+    /** The setting of this key, spelled exactly. */
+    static Optional<Setting> ofKey(String key) {
+        return Arrays.stream(values()).filter(setting -> setting.key().equals(key)).findFirst();
+    }
+
+    static List<String> keys() {
+        return Arrays.stream(values()).map(Setting::key).toList();
+    }
+
+    static List<String> flags() {
+        return Arrays.stream(values()).map(Setting::flag).toList();
+    }
+
+    static List<String> variables() {
+        return Arrays.stream(values()).map(Setting::variable).toList();
+    }
+}

@@ -1,0 +1,322 @@
+package io.quorate.boot.config;
+
+import io.quorate.boot.config.KvdConfig.ConsoleWrites;
+import io.quorate.boot.config.KvdConfig.LeaderLease;
+import io.quorate.boot.config.KvdConfig.LogLevel;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Members;
+import io.quorate.replica.history.HistoryRetention;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Parses the text of single settings. */
+final class SettingParsers {
+
+    /** The most members. More would make a cluster slower, and no safer. */
+    static final int MEMBERS_MAX = 9;
+
+    /**
+     * One pass of the loop may take a few milliseconds, so it could not keep a shorter interval.
+     */
+    static final Duration HEARTBEAT_MIN = Duration.ofMillis(5);
+
+    /** With a longer timeout, the cluster could be without a leader for minutes. */
+    static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMinutes(1);
+
+    /**
+     * The smallest segment, in bytes. A batch is a quarter of it, and has to hold the largest
+     * entry.
+     */
+    static final long SEGMENT_BYTES_MIN = 8L << 20;
+
+    /** The largest segment, in bytes: filling it ahead takes about a second. */
+    static final long SEGMENT_BYTES_MAX = 1L << 30;
+
+    /** The minimum memory of the store's cache and of its memtables, in bytes. */
+    static final long STORE_BYTES_MIN = 4L << 20;
+
+    /** The maximum memory of the store's cache and of its memtables, in bytes. */
+    static final long STORE_BYTES_MAX = 64L << 30;
+
+    /** The least that a journal keeps for members that lag, in bytes. */
+    static final long TAIL_BYTES_MIN = 1L << 20;
+
+    /** The most that a journal keeps for members that lag, in bytes: disks are no larger. */
+    static final long TAIL_BYTES_MAX = 1L << 40;
+
+    /**
+     * The lowest rate of snapshots, in bytes a second. Below it, snapshots would take too long to
+     * be of use.
+     */
+    static final long RATE_MIN = 64L << 10;
+
+    /** The highest rate of snapshots, in bytes a second: networks are no faster. */
+    static final long RATE_MAX = 64L << 30;
+
+    /** The shortest time for which history is kept: a few times the interval between two checks. */
+    static final Duration HISTORY_KEEP_MIN = Duration.ofSeconds(1);
+
+    /** The longest time for which history is kept, except without limit. */
+    static final Duration HISTORY_KEEP_MAX = Duration.ofDays(100 * 365);
+
+    /**
+     * Practically without limit, for clusters that should not begin until all members are there.
+     */
+    static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
+
+    private SettingParsers() {}
+
+    /** Parses one text. */
+    interface Parser<T> {
+        T parse(String text) throws InvalidSettingException;
+    }
+
+    static NodeId nodeId(String text) throws InvalidSettingException {
+        return new NodeId(name(text));
+    }
+
+    static String name(String text) throws InvalidSettingException {
+        if (!NodeId.isValid(text)) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is not a name of 1 to "
+                            + NodeId.CHARACTERS_MAX
+                            + " characters of a-z A-Z 0-9 . _ -");
+        }
+        return text;
+    }
+
+    static SortedMap<NodeId, HostPort> members(String text) throws InvalidSettingException {
+        return members(text, MEMBERS_MAX);
+    }
+
+    /** Members that have moved. They may have joined after the first ones. */
+    static SortedMap<NodeId, HostPort> movedMembers(String text) throws InvalidSettingException {
+        return members(text, Members.MEMBERS_MAX);
+    }
+
+    private static SortedMap<NodeId, HostPort> members(String text, int max)
+            throws InvalidSettingException {
+        SortedMap<NodeId, HostPort> members = new TreeMap<>();
+        Map<String, NodeId> owners = new TreeMap<>();
+        for (String member : text.split(",", -1)) {
+            int equals = member.indexOf('=');
+            if (equals < 0) {
+                throw new InvalidSettingException(
+                        InvalidSettingException.quoted(member.strip())
+                                + " is not NAME=HOST:PORT, as in"
+                                + " n1=127.0.0.1:7201,n2=127.0.0.1:7202");
+            }
+            NodeId id = nodeId(member.substring(0, equals).strip());
+            HostPort address = dialAddress(member.substring(equals + 1).strip());
+            if (members.putIfAbsent(id, address) != null)
+                throw new InvalidSettingException("names " + id + " twice");
+            NodeId other = owners.putIfAbsent(address.canonical(), id);
+            if (other != null) {
+                throw new InvalidSettingException(
+                        "gives " + other + " and " + id + " the same address, " + address);
+            }
+        }
+        if (members.size() > max) {
+            throw new InvalidSettingException(
+                    "names " + members.size() + " members; the most is " + max);
+        }
+        return Collections.unmodifiableSortedMap(members);
+    }
+
+    static List<HostPort> addresses(String text) throws InvalidSettingException {
+        List<HostPort> addresses = new ArrayList<>();
+        for (String address : text.split(",", -1)) addresses.add(dialAddress(address.strip()));
+        if (addresses.size() > MEMBERS_MAX) {
+            throw new InvalidSettingException(
+                    "names " + addresses.size() + " addresses; the most is " + MEMBERS_MAX);
+        }
+        return List.copyOf(addresses);
+    }
+
+    static LeaderLease lease(String text) throws InvalidSettingException {
+        return onOrOff(text, LeaderLease.ON, LeaderLease.OFF);
+    }
+
+    static ConsoleWrites consoleWrites(String text) throws InvalidSettingException {
+        return onOrOff(text, ConsoleWrites.ON, ConsoleWrites.OFF);
+    }
+
+    private static <T> T onOrOff(String text, T on, T off) throws InvalidSettingException {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "on" -> on;
+            case "off" -> off;
+            default ->
+                    throw new InvalidSettingException(
+                            InvalidSettingException.quoted(text) + " is neither on nor off");
+        };
+    }
+
+    /** The address for the other members. They have to know its port in advance. */
+    static HostPort peerListen(String text) throws InvalidSettingException {
+        HostPort address = HostPort.parse(text);
+        if (address.port() == 0) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " has port 0, but the other members must know the port");
+        }
+        return address;
+    }
+
+    /** An address to which others connect. */
+    static HostPort dialAddress(String text) throws InvalidSettingException {
+        HostPort address = HostPort.parse(text);
+        if (address.port() == 0) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text) + " has port 0, which nobody can dial");
+        }
+        if (address.isWildcard()) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " stands for every interface, which nobody can dial");
+        }
+        return address;
+    }
+
+    static EngineKind engine(String text) throws InvalidSettingException {
+        return EngineKind.named(text)
+                .orElseThrow(
+                        () ->
+                                new InvalidSettingException(
+                                        InvalidSettingException.quoted(text)
+                                                + " is not an engine; use raft or paxos"));
+    }
+
+    static LogLevel logLevel(String text) throws InvalidSettingException {
+        for (LogLevel level : LogLevel.values()) {
+            if (lowerCaseName(level).equals(text.toLowerCase(Locale.ROOT))) return level;
+        }
+        throw new InvalidSettingException(
+                InvalidSettingException.quoted(text)
+                        + " is not a level; the levels are "
+                        + Arrays.stream(LogLevel.values())
+                                .map(SettingParsers::lowerCaseName)
+                                .collect(Collectors.joining(", ")));
+    }
+
+    /** The name of an enum's constant in settings. */
+    static String lowerCaseName(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    static Path directory(String text) throws InvalidSettingException {
+        try {
+            Path path = Path.of(text);
+            if (Files.exists(path) && !Files.isDirectory(path)) {
+                throw new InvalidSettingException(
+                        InvalidSettingException.quoted(text) + " is not a directory");
+            }
+            return path;
+        } catch (InvalidPathException noPath) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text) + " is not a path");
+        }
+    }
+
+    static Path file(String text) throws InvalidSettingException {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException noPath) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text) + " is not a path");
+        }
+    }
+
+    static Duration heartbeat(String text) throws InvalidSettingException {
+        Duration heartbeat = Quantities.duration(text);
+        if (heartbeat.compareTo(HEARTBEAT_MIN) < 0) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is too short: "
+                            + Quantities.format(HEARTBEAT_MIN)
+                            + " is the least");
+        }
+        return heartbeat;
+    }
+
+    static Duration newClusterWait(String text) throws InvalidSettingException {
+        Duration wait = Quantities.duration(text);
+        if (wait.compareTo(NEW_CLUSTER_WAIT_MAX) <= 0) return wait;
+        throw new InvalidSettingException(
+                InvalidSettingException.quoted(text)
+                        + " is too long: "
+                        + Quantities.format(NEW_CLUSTER_WAIT_MAX)
+                        + " is the most");
+    }
+
+    static Duration electionTimeout(String text) throws InvalidSettingException {
+        Duration timeout = Quantities.duration(text);
+        if (timeout.compareTo(ELECTION_TIMEOUT_MAX) > 0) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is too long: "
+                            + Quantities.format(ELECTION_TIMEOUT_MAX)
+                            + " is the most");
+        }
+        return timeout;
+    }
+
+    static long segmentBytes(String text) throws InvalidSettingException {
+        return bytes(text, SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX);
+    }
+
+    static long tailBytes(String text) throws InvalidSettingException {
+        return bytes(text, TAIL_BYTES_MIN, TAIL_BYTES_MAX);
+    }
+
+    static long rate(String text) throws InvalidSettingException {
+        return bytes(text, RATE_MIN, RATE_MAX);
+    }
+
+    static long storeBytes(String text) throws InvalidSettingException {
+        return bytes(text, STORE_BYTES_MIN, STORE_BYTES_MAX);
+    }
+
+    /** A time, or a number of revisions. */
+    static HistoryRetention historyKeep(String text) throws InvalidSettingException {
+        if (text.equals("0")) return new HistoryRetention.Forever();
+        if (text.matches("[1-9][0-9]{0,17}"))
+            return new HistoryRetention.ByRevisions(Long.parseLong(text));
+        Duration time = Quantities.duration(text);
+        if (time.compareTo(HISTORY_KEEP_MIN) < 0 || time.compareTo(HISTORY_KEEP_MAX) > 0) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is not from "
+                            + Quantities.format(HISTORY_KEEP_MIN)
+                            + " to "
+                            + Quantities.format(HISTORY_KEEP_MAX));
+        }
+        return new HistoryRetention.ByAge(time.toNanos());
+    }
+
+    private static long bytes(String text, long min, long max) throws InvalidSettingException {
+        long bytes = Quantities.bytes(text);
+        if (bytes < min || bytes > max) {
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is not from "
+                            + Quantities.format(min)
+                            + " to "
+                            + Quantities.format(max));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,222 @@
+package io.quorate.boot.console;
+
+import io.quorate.adapter.grpc.client.InternalClient;
+import io.quorate.adapter.grpc.client.InternalClient.Member;
+import io.quorate.adapter.grpc.client.InternalClient.Peer;
+import io.quorate.adapter.grpc.client.InternalKeyReader;
+import io.quorate.adapter.grpc.client.InternalKeyWriter;
+import io.quorate.adapter.http.Console;
+import io.quorate.adapter.http.JsonText;
+import io.quorate.adapter.metrics.LoadStats;
+import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.adapter.metrics.NodeStats;
+import io.quorate.adapter.metrics.PeerMetrics;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.config.KvdVersion;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.swim.MemberLiveness;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Collects the content of the console from all members that respond, through the public API.
+ * Groups, quorum keyspaces and liveness are this node's view.
+ */
+public final class ClusterConsole implements Console {
+
+    private final NodeId self;
+    private final String clusterId;
+    private final String version;
+    private final String roundWord;
+    private final InternalClient client;
+    private final KeyBrowser browser;
+    private final InternalKeyWriter writes;
+    private final boolean allowsWrites;
+    private final NodeMetrics metrics;
+    private final Supplier<NodeStats> nodeStats;
+    private final RecentEvents events;
+
+    public ClusterConsole(
+            KvdConfig config,
+            InternalClient client,
+            NodeMetrics metrics,
+            Supplier<NodeStats> nodeStats,
+            RecentEvents events) {
+        this.self = config.id();
+        this.clusterId = "%016x".formatted(config.cluster().id());
+        this.version = KvdVersion.current();
+        this.roundWord = config.consensus().engine().roundWord();
+        this.client = client;
+        this.writes = new InternalKeyWriter(client);
+        this.allowsWrites = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
+        this.browser = new KeyBrowser(new InternalKeyReader(client));
+        this.metrics = metrics;
+        this.nodeStats = nodeStats;
+        this.events = events;
+    }
+
+    /** The response of one member. */
+    private record StatusResponse(Peer peer, Optional<Member> status, String why, long nanos) {}
+
+    @Override
+    public CompletionStage<String> clusterState() {
+        return queryStatus(new Peer(self.name(), "", "", true), client.status())
+                .thenCompose(own -> others(own).thenApply(others -> json(own, others)));
+    }
+
+    private CompletionStage<List<StatusResponse>> others(StatusResponse own) {
+        List<CompletableFuture<StatusResponse>> responses = new ArrayList<>();
+        for (Peer peer : own.status().map(Member::peers).orElse(List.of())) {
+            if (peer.id().equals(self.name())) continue;
+            if (peer.clientAddress().isEmpty()) {
+                var unknown =
+                        new StatusResponse(
+                                peer, Optional.empty(), "this node has not heard from it yet", 0);
+                responses.add(CompletableFuture.completedFuture(unknown));
+            } else {
+                responses.add(
+                        queryStatus(peer, client.status(peer.clientAddress()))
+                                .toCompletableFuture());
+            }
+        }
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> responses.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Another member may have the address that this one had last. Its response is ignored. */
+    private static CompletionStage<StatusResponse> queryStatus(
+            Peer peer, CompletionStage<Member> status) {
+        long startNanos = System.nanoTime();
+        return status.handle(
+                (said, failure) -> {
+                    long nanos = System.nanoTime() - startNanos;
+                    if (failure == null && said.id().equals(peer.id())) {
+                        return new StatusResponse(peer, Optional.of(said), "", nanos);
+                    }
+                    String why =
+                            failure == null
+                                    ? said.id() + " answers at its address"
+                                    : String.valueOf(failure.getMessage());
+                    return new StatusResponse(peer, Optional.empty(), why, nanos);
+                });
+    }
+
+    private String json(StatusResponse own, List<StatusResponse> others) {
+        var json =
+                new JsonText()
+                        .object()
+                        .field("at", System.currentTimeMillis())
+                        .field("node", self.name())
+                        .field("cluster", clusterId)
+                        .field("version", version)
+                        .field("roundWord", roundWord)
+                        .field("writes", allowsWrites);
+        load(json.object("load"), metrics.load()).end();
+        NodeStats now = nodeStats.get();
+        new NodeStatsJson(self, json).write(now);
+        json.list("members");
+        String membership =
+                own.status().stream()
+                        .flatMap(member -> member.peers().stream())
+                        .filter(peer -> peer.id().equals(self.name()))
+                        .map(Peer::standing)
+                        .findFirst()
+                        .orElse("");
+        write(json, own, membership, MemberLiveness.ALIVE);
+        for (StatusResponse other : others) {
+            Peer peer = other.peer();
+            write(json, other, peer.standing(), now.liveness().on(new NodeId(peer.id())));
+        }
+        json.endList();
+        events.write(json, "events");
+        return json.end().toString();
+    }
+
+    private static JsonText load(JsonText json, LoadStats load) {
+        kind(json.object("reads"), load.reads());
+        kind(json.object("writes"), load.writes());
+        return kind(json.object("syncs"), load.syncs());
+    }
+
+    private static JsonText kind(JsonText json, LoadStats.Kind kind) {
+        return json.field("count", kind.count())
+                .field("answers", kind.responses())
+                .field("seconds", kind.seconds())
+                .end();
+    }
+
+    private void write(
+            JsonText json, StatusResponse responses, String membership, MemberLiveness liveness) {
+        json.object()
+                .field("id", responses.peer().id())
+                .field("address", responses.peer().clientAddress())
+                .field("standing", membership)
+                .field("liveness", NodeStatsJson.word(liveness))
+                .field("connected", responses.peer().isConnected())
+                .field("up", responses.status().isPresent());
+        responses.status().ifPresent(status -> status(json, status));
+        PeerMetrics.Lag lag = metrics.peers().lag(new NodeId(responses.peer().id()));
+        json.field("lagSeconds", lag.seconds())
+                .field("lagBytes", lag.bytes())
+                .field("answerMillis", responses.nanos() / 1e6)
+                .field("why", responses.why())
+                .end();
+    }
+
+    private static void status(JsonText json, Member status) {
+        json.field("role", status.role())
+                .field("leader", status.leader())
+                .field("term", status.term())
+                .field("revision", status.revision())
+                .field("commit", status.commitIndex())
+                .field("applied", status.appliedIndex())
+                .field("last", status.lastIndex())
+                .field("first", status.firstIndex())
+                .field("journalBytes", status.journalBytes())
+                .field("storeBytes", status.storeBytes())
+                .field("syncMicros", status.journalSyncMicros())
+                .field("digest", status.digest())
+                .field("phase", status.phase())
+                .field("writeQuorum", status.writeQuorum())
+                .field("version", status.version())
+                .list("problems");
+        status.problems().forEach(json::element);
+        json.endList();
+    }
+
+    @Override
+    public CompletionStage<String> query(Query question) {
+        return browser.query(question);
+    }
+
+    @Override
+    public boolean allowsChanges() {
+        return allowsWrites;
+    }
+
+    @Override
+    public CompletionStage<Outcome> change(Change change) {
+        CompletionStage<InternalKeyWriter.Outcome> made =
+                switch (change) {
+                    case Change.Put(String keyspace, byte[] key, byte[] value) ->
+                            writes.put(keyspace, Bytes.wrap(key), Bytes.wrap(value));
+                    case Change.Delete(String keyspace, byte[] key) ->
+                            writes.delete(keyspace, Bytes.wrap(key));
+                };
+        return made.thenApply(ClusterConsole::toOutcome);
+    }
+
+    private static Outcome toOutcome(InternalKeyWriter.Outcome outcome) {
+        return switch (outcome) {
+            case InternalKeyWriter.Outcome.Done(long revision) -> new Outcome.Done(revision);
+            case InternalKeyWriter.Outcome.NotDone(String why) -> new Outcome.NotDone(why);
+            case InternalKeyWriter.Outcome.Unknown(String why) -> new Outcome.Unknown(why);
+        };
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.boot.console;
+
+import io.quorate.adapter.grpc.client.InternalKeyReader;
+import io.quorate.adapter.grpc.client.InternalKeyReader.AllKeyspaces;
+import io.quorate.adapter.grpc.client.InternalKeyReader.Found;
+import io.quorate.adapter.grpc.client.InternalKeyReader.Key;
+import io.quorate.adapter.grpc.client.InternalKeyReader.Keyspace;
+import io.quorate.adapter.http.Console.Freshness;
+import io.quorate.adapter.http.Console.Query;
+import io.quorate.adapter.http.JsonText;
+import io.quorate.core.Bytes;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Reads keys and keyspaces for the console. Any thread may use it. */
+final class KeyBrowser {
+
+    /** How many versions of a key's history are shown. */
+    private static final int VERSIONS_MAX = 20;
+
+    /** How long the search for them may take. After that, the versions found so far are shown. */
+    private static final long HISTORY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    /**
+     * How many requests are served at once. Each may hold a page of keys, and takes time from the
+     * replica.
+     */
+    private static final int REQUESTS_MAX = 8;
+
+    private final InternalKeyReader keys;
+    private final Semaphore permits = new Semaphore(REQUESTS_MAX);
+
+    KeyBrowser(InternalKeyReader keys) {
+        this.keys = keys;
+    }
+
+    /** Returns the response as JSON. */
+    CompletionStage<String> query(Query question) {
+        if (!permits.tryAcquire()) {
+            return CompletableFuture.failedStage(
+                    new IllegalStateException(
+                            "too many requests to look at keys: try again in a moment"));
+        }
+        return execute(question).whenComplete((_, _) -> permits.release());
+    }
+
+    private CompletionStage<String> execute(Query question) {
+        ReplicaInput.ReadLevel level =
+                switch (question.freshness()) {
+                    case LINEARIZABLE -> ReplicaInput.ReadLevel.LINEARIZABLE;
+                    case EVENTUAL -> ReplicaInput.ReadLevel.EVENTUAL;
+                };
+        return switch (question) {
+            case Query.Keyspaces _ -> keys.keyspaces(level).thenApply(KeyBrowser::json);
+            case Query.Keys(String keyspace, byte[] prefix, Freshness _) ->
+                    keys.keys(keyspace, Bytes.wrap(prefix), level).thenApply(KeyBrowser::json);
+            case Query.History(String keyspace, byte[] key, Freshness _) ->
+                    history(keyspace, Bytes.wrap(key), level).thenApply(KeyBrowser::json);
+        };
+    }
+
+    private CompletionStage<Found> history(
+            String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
+        long startNanos = System.nanoTime();
+        return keys.get(keyspace, key, level)
+                .thenCompose(
+                        now ->
+                                new HistoryWalk(keyspace, key, now, startNanos)
+                                        .before(new ArrayList<>(now.keys())));
+    }
+
+    /** Walks back from version to version, as far as the history is kept. */
+    private final class HistoryWalk {
+
+        private final String keyspace;
+        private final Bytes key;
+        private final Found now;
+        private final long startNanos;
+
+        HistoryWalk(String keyspace, Bytes key, Found now, long startNanos) {
+            this.keyspace = keyspace;
+            this.key = key;
+            this.now = now;
+            this.startNanos = startNanos;
+        }
+
+        CompletionStage<Found> before(List<Key> versions) {
+            if (versions.isEmpty() || versions.getLast().version() <= 1) return end(versions);
+            long revision = versions.getLast().modRevision() - 1;
+            boolean isLate = System.nanoTime() - startNanos > HISTORY_NANOS_MAX;
+            if (versions.size() == VERSIONS_MAX || isLate) return end(versions);
+            return keys.get(keyspace, key, revision)
+                    .handle((then, failure) -> failure == null ? then.keys() : List.<Key>of())
+                    .thenCompose(
+                            then -> {
+                                if (then.isEmpty()) return end(versions);
+                                versions.addAll(then);
+                                return before(versions);
+                            });
+        }
+
+        private CompletionStage<Found> end(List<Key> versions) {
+            boolean hasMore = !versions.isEmpty() && versions.getLast().version() > 1;
+            return CompletableFuture.completedStage(
+                    new Found(versions, hasMore, now.revision(), now.node()));
+        }
+    }
+
+    private static String json(Found found) {
+        var json =
+                new JsonText()
+                        .object()
+                        .field("revision", found.revision())
+                        .field("node", found.node())
+                        .field("more", found.hasMore())
+                        .list("keys");
+        for (Key key : found.keys()) {
+            json.object()
+                    .field("key", base64(key.key()))
+                    .field("value", base64(key.value()))
+                    .field("bytes", key.valueBytes())
+                    .field("created", key.createRevision())
+                    .field("modified", key.modRevision())
+                    .field("version", key.version())
+                    .end();
+        }
+        return json.endList().end().toString();
+    }
+
+    private static String json(AllKeyspaces all) {
+        var json =
+                new JsonText()
+                        .object()
+                        .field("revision", all.revision())
+                        .field("node", all.node())
+                        .field("more", all.hasMore())
+                        .list("keyspaces");
+        for (Keyspace keyspace : all.keyspaces()) {
+            json.object()
+                    .field("name", keyspace.name())
+                    .field("keys", keyspace.keys())
+                    .field("bytes", keyspace.bytes())
+                    .field("keysMax", keyspace.keysMax())
+                    .field("bytesMax", keyspace.bytesMax())
+                    .field("valueBytesMax", keyspace.valueBytesMax())
+                    .field("created", keyspace.createdRevision())
+                    .end();
+        }
+        return json.endList().end().toString();
+    }
+
+    private static String base64(Bytes bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toArray());
+    }
+}

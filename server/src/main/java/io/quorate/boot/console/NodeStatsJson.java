@@ -1,0 +1,83 @@
+package io.quorate.boot.console;
+
+import io.quorate.adapter.http.JsonText;
+import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.adapter.metrics.NodeStats;
+import io.quorate.adapter.metrics.RingSample;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RingStatus.Count;
+import io.quorate.core.engine.EngineStatus;
+
+import java.util.Locale;
+
+/** Writes a node's groups and quorum keyspaces for the console. */
+record NodeStatsJson(NodeId self, JsonText json) {
+
+    void write(NodeStats stats) {
+        json.object("groups")
+                .field("held", stats.groups().size())
+                .field("led", stats.count(GroupSample::leads))
+                .field("leaderless", stats.count(group -> !group.hasLeader()))
+                .field("storeBytes", stats.sum(GroupSample::storeBytes))
+                .field("revisions", stats.sum(group -> group.replica().revision()))
+                .list("standingOut");
+        stats.topGroups().forEach(this::group);
+        json.endList().end().list("rings");
+        stats.rings().forEach(this::ring);
+        json.endList();
+    }
+
+    private void group(GroupSample group) {
+        EngineStatus engine = group.replica().engine();
+        json.object()
+                .field("number", group.id().value())
+                .field("keyspace", group.keyspace())
+                .field("health", word(group.health()))
+                .field("leader", engine.leader().map(NodeId::name).orElse(""))
+                .field("term", engine.round())
+                .field("revision", group.replica().revision())
+                .field("lag", group.lagEntries())
+                .field("storeBytes", group.storeBytes())
+                .end();
+    }
+
+    private void ring(RingSample ring) {
+        RingStatus status = ring.status();
+        RingSettings settings = status.ring().settings();
+        json.object()
+                .field("number", ring.id().value())
+                .field("keyspace", ring.keyspace())
+                .field("copies", settings.copies())
+                .field("r", settings.r())
+                .field("w", settings.w())
+                .field("conflict", word(settings.conflict()))
+                .field("here", status.condition() != ReplicaCondition.OUTSIDE)
+                .field("keys", status.keys())
+                .field("siblings", status.conflicts())
+                .field("hints", status.hints())
+                .field("readRepairs", (long) status.counts().get(Count.READ_REPAIRS))
+                .field("pulled", (long) status.counts().get(Count.ROWS_PULLED))
+                .list("replicas");
+        status.ring().holders().stream().sorted().forEach(replica -> replica(replica, status));
+        json.endList().end();
+    }
+
+    /** Leaves out what this node does not know. */
+    private void replica(NodeId replica, RingStatus status) {
+        json.object().field("id", replica.name());
+        if (replica.equals(self)) json.field("condition", word(status.condition()));
+        for (RingStatus.Peer peer : status.peers()) {
+            if (!peer.node().equals(replica)) continue;
+            peer.condition().ifPresent(condition -> json.field("condition", word(condition)));
+            json.field("lacks", peer.lacks());
+        }
+        json.end();
+    }
+
+    static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

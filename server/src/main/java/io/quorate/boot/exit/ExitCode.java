@@ -1,0 +1,45 @@
+package io.quorate.boot.exit;
+
+/** The exit codes of {@code kvd}. */
+public enum ExitCode {
+    /** Stopped on request, or only printed something. */
+    DONE(0, "stopped on request, or only printed something"),
+    /** The data directory or an address is not available. */
+    CANNOT_START(1, "cannot start: the data directory or an address is not available"),
+    /** The settings are wrong; {@code kvd} changed nothing. */
+    USAGE(2, "the settings are wrong; kvd changed nothing"),
+    /** A broken invariant or a disk that failed: the process stopped to protect its data. */
+    HALTED(3, "stopped on a broken invariant or a failed disk; the log says which"),
+    /**
+     * Memory outside the heap ran out. (If the heap is full, the JVM exits by itself, with 1.) The
+     * data on the disk is intact.
+     */
+    OUT_OF_MEMORY(4, "ran out of memory; you can start it again");
+
+    /** The exit code for a failure that ends the process. */
+    public static ExitCode of(Throwable failure) {
+        if (failure instanceof StartupException) return CANNOT_START;
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof OutOfMemoryError) return OUT_OF_MEMORY;
+        }
+        return HALTED;
+    }
+
+    private final int code;
+    private final String meaning;
+
+    ExitCode(int code, String meaning) {
+        this.code = code;
+        this.meaning = meaning;
+    }
+
+    /** The number that the process exits with. */
+    public int code() {
+        return code;
+    }
+
+    /** One line for the help. */
+    public String meaning() {
+        return meaning;
+    }
+}

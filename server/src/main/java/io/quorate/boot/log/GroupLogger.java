@@ -1,0 +1,36 @@
+package io.quorate.boot.log;
+
+import io.quorate.core.engine.GroupId;
+
+import org.slf4j.Logger;
+
+/**
+ * Logs lines that begin with the number of their group, unless that is 1. A group has no logger of
+ * its own, because the logging library would keep it after the group has ended.
+ */
+final class GroupLogger {
+
+    private final Logger log;
+    private final String prefix;
+
+    GroupLogger(Logger log, GroupId group) {
+        this.log = log;
+        this.prefix = group.isFirst() ? "" : "group=" + group.value() + " ";
+    }
+
+    void debug(String line, Object... arguments) {
+        log.debug(prefix + line, arguments);
+    }
+
+    void info(String line, Object... arguments) {
+        log.info(prefix + line, arguments);
+    }
+
+    void warn(String line, Object... arguments) {
+        log.warn(prefix + line, arguments);
+    }
+
+    void error(String line, Object... arguments) {
+        log.error(prefix + line, arguments);
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.boot.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Formats events and queues their lines, without ever waiting. Any thread may use it. */
+final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+
+    /** Some thousand lines: more than a node with the most groups logs at its start. */
+    static final int QUEUE_BYTES_MAX = 512 << 10;
+
+    private final LogLayout layout = new LogLayout();
+    private final LogRateLimiter limiter = new LogRateLimiter();
+    private final LogQueue queue;
+
+    LogAppender(OutputStream out) {
+        this.queue = LogQueue.start(out, QUEUE_BYTES_MAX, this::gapLine);
+    }
+
+    LogQueue queue() {
+        return queue;
+    }
+
+    LogRateLimiter limiter() {
+        return limiter;
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        OptionalLong suppressed =
+                limitedKind(event)
+                        .map(kind -> limiter.admit(kind, System.nanoTime()))
+                        .orElse(OptionalLong.of(0));
+        if (suppressed.isEmpty()) return;
+        String line = layout.doLayout(event);
+        if (suppressed.getAsLong() > 0) {
+            line = line.stripTrailing() + " suppressed=" + suppressed.getAsLong() + "\n";
+        }
+        queue.add(line.getBytes(UTF_8));
+    }
+
+    /**
+     * Whoever reaches a port can cause the lines of libraries, and the warnings of the adapters. A
+     * library may put anything into its message, so all its lines of one class are one kind.
+     */
+    private static Optional<String> limitedKind(ILoggingEvent event) {
+        String logger = event.getLoggerName();
+        if (!logger.startsWith(Logging.PROJECT_PACKAGE)) return Optional.of(logger);
+        boolean isLimited =
+                logger.startsWith(Logging.PROJECT_PACKAGE + ".adapter.")
+                        && event.getLevel().isGreaterOrEqual(Level.WARN);
+        return isLimited ? Optional.of(logger + " " + event.getMessage()) : Optional.empty();
+    }
+
+    private byte[] gapLine(long lines) {
+        var event = new LoggingEvent();
+        event.setInstant(Instant.now());
+        event.setLevel(Level.WARN);
+        event.setLoggerName(LogQueue.class.getName());
+        event.setMessage("standard error was not read in time: dropped=" + lines);
+        return layout.doLayout(event).getBytes(UTF_8);
+    }
+}

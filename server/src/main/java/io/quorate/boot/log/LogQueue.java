@@ -1,0 +1,106 @@
+package io.quorate.boot.log;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * Holds log lines for a thread that writes them, so that no other thread waits for their reader. A
+ * full queue drops its oldest lines, because the last ones say why a process ended. A line in their
+ * place says how many are missing. Any thread may use it.
+ */
+final class LogQueue {
+
+    private final OutputStream out;
+    private final int bytesMax;
+    private final LongFunction<byte[]> gapLine;
+    private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
+    private long bytes;
+    private long dropped;
+    private long droppedSinceWrite;
+    private boolean isWriting;
+
+    private LogQueue(OutputStream out, int bytesMax, LongFunction<byte[]> gapLine) {
+        this.out = out;
+        this.bytesMax = bytesMax;
+        this.gapLine = gapLine;
+    }
+
+    /**
+     * Starts the thread, which ends with the process.
+     *
+     * @param bytesMax the limit on waiting lines; a single one may be longer
+     * @param gapLine makes the line that stands for a number of dropped ones
+     */
+    static LogQueue start(OutputStream out, int bytesMax, LongFunction<byte[]> gapLine) {
+        var queue = new LogQueue(out, bytesMax, gapLine);
+        Thread.ofPlatform().name("log").daemon().start(queue::run);
+        return queue;
+    }
+
+    /** Never waits for the reader. */
+    synchronized void add(byte[] line) {
+        lines.add(line);
+        bytes += line.length;
+        while (bytes > bytesMax && lines.size() > 1) {
+            bytes -= lines.remove().length;
+            dropped++;
+            droppedSinceWrite++;
+        }
+        notifyAll();
+    }
+
+    /** The number of lines that were dropped. */
+    synchronized long dropped() {
+        return dropped;
+    }
+
+    /** Waits until all lines are written. Returns false if that takes longer than the timeout. */
+    synchronized boolean flush(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            while (isWriting || !lines.isEmpty()) {
+                long left = deadline - System.nanoTime();
+                if (left <= 0) return false;
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) write(next());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized byte[] next() throws InterruptedException {
+        isWriting = false;
+        if (lines.isEmpty()) notifyAll();
+        while (lines.isEmpty()) wait();
+        isWriting = true;
+        byte[] line = droppedSinceWrite > 0 ? gapLine.apply(droppedSinceWrite) : lines.remove();
+        if (droppedSinceWrite == 0) bytes -= line.length;
+        droppedSinceWrite = 0;
+        return line;
+    }
+
+    private void write(byte[] line) {
+        try {
+            out.write(line);
+            out.flush();
+        } catch (IOException noReader) {
+            synchronized (this) {
+                dropped++;
+            }
+        }
+    }
+}

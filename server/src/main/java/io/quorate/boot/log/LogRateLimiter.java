@@ -1,0 +1,55 @@
+package io.quorate.boot.log;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/** Limits how often each kind of log line appears. Any thread may use it. */
+final class LogRateLimiter {
+
+    /** So many lines of a kind may appear in each period. */
+    static final int LINES_MAX = 5;
+
+    static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** More than the code has places that log. Beyond it, the longest unused kind is dropped. */
+    private static final int KINDS_MAX = 256;
+
+    private static final class Period {
+        private long beginNanos;
+        private int lines;
+        private long suppressed;
+    }
+
+    private final Map<String, Period> periods = new LinkedHashMap<>(16, 0.75f, true);
+    private long suppressed;
+
+    /**
+     * Counts a line.
+     *
+     * @return empty if it is to be left out, else how many of its kind were left out before it
+     */
+    synchronized OptionalLong admit(String kind, long nowNanos) {
+        Period period = periods.computeIfAbsent(kind, _ -> new Period());
+        if (periods.size() > KINDS_MAX) periods.remove(periods.keySet().iterator().next());
+        if (period.lines == 0 || nowNanos - period.beginNanos >= PERIOD_NANOS) {
+            period.beginNanos = nowNanos;
+            period.lines = 0;
+        }
+        if (period.lines == LINES_MAX) {
+            period.suppressed++;
+            suppressed++;
+            return OptionalLong.empty();
+        }
+        period.lines++;
+        long before = period.suppressed;
+        period.suppressed = 0;
+        return OptionalLong.of(before);
+    }
+
+    /** The number of lines that were left out. */
+    synchronized long suppressed() {
+        return suppressed;
+    }
+}

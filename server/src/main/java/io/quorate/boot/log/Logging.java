@@ -1,0 +1,127 @@
+package io.quorate.boot.log;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ConfiguratorRank;
+import ch.qos.logback.core.spi.ContextAwareBase;
+
+import io.quorate.boot.config.KvdConfig;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.SimpleFormatter;
+import java.util.stream.Stream;
+
+/**
+ * Configures logging in code, because reading an XML file would double the time until the first log
+ * line. {@code -Dlogback.configurationFile=FILE} still replaces this. The service loader creates
+ * it.
+ */
+@ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
+public final class Logging extends ContextAwareBase implements Configurator {
+
+    /** The level of this project's classes until the settings are read, for tests and tools. */
+    static final String LEVEL_PROPERTY = "quorate.log.level";
+
+    static final String PROJECT_PACKAGE = "io.quorate";
+
+    /** How long a process that ends waits for the reader of its log. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final LogAppender STANDARD_ERROR = new LogAppender(System.err);
+
+    /**
+     * These loggers report at length every call whose client left before the response, every
+     * request that is too long, and every try to reach a peer whose name has no address. The
+     * references keep their levels from being lost.
+     */
+    private static final List<java.util.logging.Logger> NOISY_GRPC_LOGGERS =
+            Stream.of(
+                            "io.grpc.netty.NettyServerHandler",
+                            "io.grpc.netty.NettyServerStream",
+                            "io.grpc.internal.ManagedChannelImpl")
+                    .map(java.util.logging.Logger::getLogger)
+                    .toList();
+
+    @Override
+    public ExecutionStatus configure(LoggerContext context) {
+        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        NOISY_GRPC_LOGGERS.forEach(logger -> logger.setLevel(java.util.logging.Level.SEVERE));
+        var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.WARN);
+        STANDARD_ERROR.setContext(context);
+        STANDARD_ERROR.start();
+        root.addAppender(STANDARD_ERROR);
+        redirectJdkLogging();
+        Level level = Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO);
+        context.getLogger(PROJECT_PACKAGE).setLevel(level);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** gRPC logs through the JDK, whose own handler would wait for standard error. */
+    private static void redirectJdkLogging() {
+        var root = java.util.logging.Logger.getLogger("");
+        for (Handler handler : root.getHandlers()) root.removeHandler(handler);
+        root.setLevel(java.util.logging.Level.WARNING);
+        root.addHandler(new JdkHandler());
+    }
+
+    private static final class JdkHandler extends Handler {
+
+        private final Formatter formatter = new SimpleFormatter();
+
+        @Override
+        public void publish(LogRecord record) {
+            Logger log = LoggerFactory.getLogger(String.valueOf(record.getLoggerName()));
+            String message = formatter.formatMessage(record);
+            if (record.getLevel().equals(java.util.logging.Level.SEVERE)) {
+                log.error(message, record.getThrown());
+            } else {
+                log.warn(message, record.getThrown());
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    }
+
+    /** Writes a line to standard error as it is, after those that wait. */
+    public static void print(String line) {
+        STANDARD_ERROR.queue().add((line + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Lets the last lines out before the process ends, unless nobody reads them. */
+    public static void flush() {
+        var _ = STANDARD_ERROR.queue().flush(FLUSH_TIMEOUT);
+    }
+
+    /** The number of lines that standard error did not take in time. */
+    public static long linesDropped() {
+        return STANDARD_ERROR.queue().dropped();
+    }
+
+    /** The number of lines that were left out because their kind came too often. */
+    public static long linesSuppressed() {
+        return STANDARD_ERROR.limiter().suppressed();
+    }
+
+    /** Sets the level of this project's classes. Libraries log only warnings. */
+    public static void setLevel(KvdConfig.LogLevel level) {
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.getLogger(PROJECT_PACKAGE).setLevel(Level.toLevel(level.name()));
+    }
+}

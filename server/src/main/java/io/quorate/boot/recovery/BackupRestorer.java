@@ -1,0 +1,229 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.adapter.file.FileDisk;
+import io.quorate.adapter.file.FileStateDisk;
+import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.storage.DataDirectory;
+import io.quorate.boot.storage.DataDirectoryException;
+import io.quorate.boot.storage.NodeStorage;
+import io.quorate.boot.storage.RosterFile;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.dynamo.RingStore;
+import io.quorate.replica.journal.Disk;
+import io.quorate.replica.journal.GroupAppend;
+import io.quorate.replica.journal.Journal;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.journal.JournalVersionException;
+import io.quorate.replica.snapshot.ContentHash;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Restores a backup into a new cluster, for {@code --restore-from}. Each first member gets the same
+ * file and makes the same state from it. Its journal begins right after the state's last entry, as
+ * if the node had installed a snapshot. Keys and history stay as they were. The members are those
+ * of {@code --initial-cluster}. New revisions and ids are above all that the saved cluster may have
+ * used ({@link KeyValueMachine#beginEpoch}).
+ *
+ * <p>The cluster's id also depends on the snapshot. So members with another file or none belong to
+ * another cluster, and so do the nodes of the old cluster, even if they have the same addresses.
+ */
+final class BackupRestorer {
+
+    /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
+    private static final Bytes RESTORE_SEMANTICS = Bytes.utf8("revisions and ids begin anew");
+
+    /** Opens the states of a group on the new node's disk. */
+    interface StateOpener {
+        StateDirectories open(GroupId group, StateKind kind) throws IOException;
+    }
+
+    private final NodeId self;
+    private final BackupReader backup;
+    private final long clusterId;
+    private final StateOpener stateOpener;
+
+    /** Where the log of each group begins. */
+    private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
+
+    BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
+        this.self = self;
+        this.backup = backup;
+        this.clusterId = clusterId;
+        this.stateOpener = stateOpener;
+    }
+
+    /**
+     * Creates the data directory of a node, which must be empty or missing.
+     *
+     * @param config in the cluster of {@code --initial-cluster}
+     * @throws StartupException if the file is corrupt or the directory is not empty; nothing has
+     *     then changed
+     */
+    static void run(KvdConfig config, Path file) throws StartupException {
+
+        try (BackupReader backup = BackupReader.open(file)) {
+            Bytes restoreId = restoreId(backup.name());
+            long clusterId = clusterId(config.cluster().id(), restoreId);
+            DataDirectory.createWithContent(
+                    config.node().dataDir(),
+                    config.id(),
+                    clusterId,
+                    config.consensus().engine(),
+                    restoreId,
+                    (journal, store) -> fill(config, backup, clusterId, journal, store));
+        } catch (BackupReader.InvalidBackupException | DataDirectoryException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        } catch (IOException failed) {
+            throw new StartupException("cannot restore " + file + ": " + failed, failed);
+        }
+    }
+
+    /**
+     * Names the initial content of a cluster: the snapshot, and what this release makes of it.
+     * Members whose releases make something else of the same file do not accept each other.
+     */
+    private static Bytes restoreId(Bytes snapshot) {
+        var hash = new ContentHash();
+        hash.add(RESTORE_SEMANTICS);
+        hash.add(snapshot);
+        return hash.finish();
+    }
+
+    /**
+     * The id of a cluster that begins with a backup.
+     *
+     * @param plain the id that the same settings give without one
+     * @param restoreId the name of the initial content, which is in each member's identity
+     */
+    static long clusterId(long plain, Bytes restoreId) {
+        var hash = new ContentHash();
+        hash.add(ByteBuffer.allocate(Long.BYTES).putLong(0, plain));
+        hash.add(restoreId);
+        return ByteBuffer.wrap(hash.finish().toArray()).getLong();
+    }
+
+    private static void fill(
+            KvdConfig config, BackupReader backup, long clusterId, Path journal, Path store)
+            throws IOException {
+        Path dataDir = config.node().dataDir();
+        StateOpener stateOpener =
+                (group, kind) -> {
+                    Path states = group.isFirst() ? store : RosterFile.statePath(dataDir, group);
+                    var stores = new RocksStores(states, NodeStorage.storeLimits(config));
+                    return StateDirectories.open(FileStateDisk.open(states), stores, kind);
+                };
+        var restorer = new BackupRestorer(config.id(), backup, clusterId, stateOpener);
+        RosterFile roster = restorer.restoreStates();
+        if (!roster.directory().locations().isEmpty()) roster.write(dataDir);
+        restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
+    }
+
+    /** Restores the states of all groups and rings. Returns what the node has to hold. */
+    RosterFile restoreStates() throws IOException {
+        try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
+            KeyValueMachine first = restoreState(backup.first(), directories);
+            List<KeyspaceLocation> locations = first.directory().locations();
+            backup.requireAllGroups(locations);
+            for (KeyspaceLocation location : locations) {
+                Optional<Manifest> part = backup.next();
+                if (part.isEmpty()) delete(location, first, directories);
+                else if (location.ring().isPresent()) restoreRing(location, part.get());
+                else restore(location, part.get());
+            }
+            backup.requireEnd();
+            bases.put(GroupId.FIRST, first.applied());
+            return new RosterFile(first.directory(), first.epoch());
+        }
+    }
+
+    private void restore(KeyspaceLocation location, Manifest part) throws IOException {
+        try (StateDirectories directories =
+                stateOpener.open(location.group(), StateKind.KEY_VALUE)) {
+            bases.put(location.group(), restoreState(part, directories).applied());
+        }
+    }
+
+    /** Each member gets the saved replica's rows. The new replicas then take new seats. */
+    private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
+        GroupId ring = location.group();
+        try (StateDirectories directories = stateOpener.open(ring, StateKind.RING)) {
+            backup.installPart(directories, part);
+            if (!RingStore.restore(directories.live(), location.ring().orElseThrow(), self)
+                    || !directories.flush()) throw diskFull();
+            if (directories.durableApplied().index() > 0)
+                bases.put(ring, directories.durableApplied());
+        }
+    }
+
+    /** Repeats the deletion that came after the snapshot of group 1. */
+    private static void delete(
+            KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)
+            throws IOException {
+        Bytes command = CommandCodec.encode(new Command.DeleteKeyspace(location.keyspace().id()));
+        Entry entry = Entry.command(first.applied().term(), first.applied().index() + 1, command);
+        if (first.apply(List.of(entry)).isEmpty() || !directories.flush()) throw diskFull();
+    }
+
+    /** Restores the current part in a new epoch, without the members of the old cluster. */
+    private KeyValueMachine restoreState(Manifest part, StateDirectories directories)
+            throws IOException {
+        backup.installPart(directories, part);
+        var state = new KeyValueMachine(directories.live(), 0);
+        if (!state.beginEpoch(clusterId) || !directories.flush()) throw diskFull();
+        return state;
+    }
+
+    private static IOException diskFull() {
+        return new IOException("the disk has no room for it");
+    }
+
+    /**
+     * Each group's log begins with the record that everything up to the state's last entry is in
+     * the state.
+     */
+    void createJournal(Disk disk, JournalLimits limits) throws IOException {
+        try (Journal journal = Journal.open(disk, limits)) {
+            journal.write(
+                    bases.entrySet().stream()
+                            .map(of -> initialRecords(of.getKey(), of.getValue()))
+                            .toList());
+        } catch (JournalCorruptException | JournalVersionException impossible) {
+            throw new IOException("the new journal: " + impossible.getMessage());
+        }
+    }
+
+    /** Where the log of each restored group begins. */
+    SortedMap<GroupId, LogId> bases() {
+        return bases;
+    }
+
+    private static GroupAppend initialRecords(GroupId group, LogId base) {
+        var hardState = new HardState(base.term(), Optional.empty());
+        return new GroupAppend(
+                group,
+                List.of(new JournalRecord.Promised(hardState), new JournalRecord.Rebased(base)));
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.adapter.grpc.client.ClusterIdFetcher;
+import io.quorate.boot.config.HostPort;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.storage.DataDirectory;
+import io.quorate.boot.storage.DataDirectoryException;
+import io.quorate.core.Bytes;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Finds a node's cluster id: from its settings, from a restored backup, or by asking members. */
+public final class ClusterIdResolver {
+
+    private ClusterIdResolver() {}
+
+    /**
+     * Returns the configuration with the right cluster id. With {@code --restore-from}, this
+     * restores the backup first.
+     *
+     * @throws StartupException if nothing can be restored, no member responds, or the id cannot be
+     *     read
+     */
+    public static KvdConfig resolve(KvdConfig config) throws StartupException {
+        if (config.isJoining()) return resolveByJoin(config);
+        if (config.cluster().restoreFrom().isPresent())
+            BackupRestorer.run(config, config.cluster().restoreFrom().get());
+        try {
+            Optional<Bytes> restored = DataDirectory.restoreId(config.node().dataDir());
+            return restored.map(name -> BackupRestorer.clusterId(config.cluster().id(), name))
+                    .map(config::withClusterId)
+                    .orElse(config);
+        } catch (DataDirectoryException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
+    }
+
+    /** A joining node asks for the cluster id only once. Later it reads it from its directory. */
+    private static KvdConfig resolveByJoin(KvdConfig config) throws StartupException {
+        try {
+            OptionalLong known = DataDirectory.clusterId(config.node().dataDir());
+            if (known.isPresent()) return config.withClusterId(known.getAsLong());
+            List<String> members =
+                    config.cluster().join().stream().map(HostPort::toString).toList();
+            return config.withClusterId(
+                    ClusterIdFetcher.fetch(members, config.consensus().engine()));
+        } catch (IOException refused) {
+            throw new StartupException("cannot join: " + refused.getMessage(), refused);
+        }
+    }
+}

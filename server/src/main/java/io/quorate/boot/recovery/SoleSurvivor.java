@@ -1,0 +1,271 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.storage.DataDirectory;
+import io.quorate.boot.storage.DataDirectoryException;
+import io.quorate.boot.storage.GroupStorage;
+import io.quorate.boot.storage.NodeStorage;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.replica.journal.GroupAppend;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.node.DataDirStatus;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Recovers from the loss of a quorum by making one member the only member, like etcd's {@code
+ * --force-new-cluster}. It keeps the whole log of each group, including entries that only the lost
+ * members may have acknowledged, and continues with itself as the only member. The others count as
+ * removed, so their ids cannot be used again. No majority decides this. It is for operators who
+ * know that the disks of the others are gone for good.
+ */
+public final class SoleSurvivor {
+
+    /** What the journal holds of one consensus group. */
+    record GroupLog(GroupId group, EngineKind engine, RecoveredState found) {
+
+        GroupLog {
+            found = asLog(engine, found);
+        }
+    }
+
+    private SoleSurvivor() {}
+
+    /**
+     * Makes the node the only member. It must be down.
+     *
+     * @return the result, as one line for the operator
+     * @throws StartupException if the node runs or has no usable data; nothing has then changed
+     */
+    public static String recover(KvdConfig given) throws StartupException {
+        if (given.cluster().restoreFrom().isPresent()) {
+            throw new StartupException("--sole-survivor and --restore-from exclude each other");
+        }
+        refuseWithoutData(given.node().dataDir());
+        KvdConfig config = ClusterIdResolver.resolve(given);
+        NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
+        try {
+            return recover(config, storage);
+        } catch (IOException | JournalCorruptException failed) {
+            throw new StartupException(
+                    "cannot use the data directory: " + failed.getMessage(), failed);
+        } finally {
+            close(storage);
+        }
+    }
+
+    /** A typo in {@code --data-dir} must not make a data directory. */
+    private static void refuseWithoutData(Path dataDir) throws StartupException {
+        try {
+            if (DataDirectory.clusterId(dataDir).isEmpty()) throw noDataIn(dataDir);
+        } catch (DataDirectoryException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
+    }
+
+    private static StartupException noDataIn(Path dataDir) {
+        return new StartupException("there is no data in " + dataDir);
+    }
+
+    /** Groups in which the node is alone already stay as they are, so a second run is harmless. */
+    private static String recover(KvdConfig config, NodeStorage storage)
+            throws IOException, JournalCorruptException, StartupException {
+        NodeId self = config.id();
+        checkRecoverable(storage);
+        var first = new GroupLog(GroupId.FIRST, config.consensus().engine(), storage.recovered());
+        List<GroupLog> logs = new ArrayList<>(List.of(first));
+        List<String> notJoined = new ArrayList<>();
+        for (KeyspaceLocation location : storage.roster().directory().locations()) {
+            if (!(location.route() instanceof Route.InGroup route)) continue;
+            var log =
+                    new GroupLog(
+                            location.group(),
+                            route.engine(),
+                            recovered(config, storage, location, route));
+            if (!members(log.found).voters().contains(self))
+                notJoined.add(location.keyspace().name());
+            logs.add(log);
+        }
+        List<GroupAppend> appends = records(self, logs);
+        if (appends.isEmpty()) return self + " is already the only member";
+        storage.journal().write(appends);
+        LogId last = last(first.found);
+        return self
+                + " is now the only member"
+                + (appends.size() > 1 ? " of " + appends.size() + " groups" : "")
+                + ", and has kept its log up to entry "
+                + last.index()
+                + " of term "
+                + last.term()
+                + (notJoined.isEmpty()
+                        ? ""
+                        : ". It had no vote in " + notJoined + ", and may lack their keys")
+                + ". Start it as usual, then add new members under new names";
+    }
+
+    /**
+     * The journal records that make a node the only member of its groups.
+     *
+     * @param logs that of group 1 first
+     */
+    static List<GroupAppend> records(NodeId self, List<GroupLog> logs) throws StartupException {
+        Members soleMember = soleMember(self, members(logs.getFirst().found));
+        List<GroupAppend> appends = new ArrayList<>();
+        for (GroupLog log : logs) {
+            soleMemberRecords(log.group, log.engine, log.found, soleMember).ifPresent(appends::add);
+        }
+        return appends;
+    }
+
+    private static RecoveredState recovered(
+            KvdConfig config, NodeStorage storage, KeyspaceLocation location, Route.InGroup route)
+            throws IOException, JournalCorruptException {
+        GroupStorage group =
+                GroupStorage.open(
+                        config,
+                        storage.budgets(),
+                        StoreListener.NONE,
+                        location,
+                        route,
+                        storage.roster().epoch(),
+                        GroupStorage.LogSource.in(storage.journal(), config.id()));
+        group.directories().close();
+        return group.recovered();
+    }
+
+    /** The members of every group from now on. */
+    private static Members soleMember(NodeId self, Members members) throws StartupException {
+        Optional<Member> here = members.find(self);
+        if (here.isEmpty()) {
+            throw new StartupException(self + " is not one of the members " + members.ids());
+        }
+
+        var soleMember =
+                new TargetMembership(
+                        new TreeMap<>(Map.of(self, here.get().address())), new TreeMap<>());
+        return members.towards(soleMember).settled();
+    }
+
+    /** The records that make the node a group's only member; empty if it is. */
+    private static Optional<GroupAppend> soleMemberRecords(
+            GroupId group, EngineKind engine, RecoveredState found, Members soleMember)
+            throws StartupException {
+        refuseHole(found);
+        if (members(found).ids().equals(soleMember.ids())) return Optional.empty();
+        NodeId self = soleMember.ids().first();
+        LogId last = last(found);
+        // A snapshot can be durable before the term that came with it.
+        long term = Math.max(found.hardState().round(), last.term()) + 1;
+        Entry entry = soleMember.entry(term, last.index() + 1);
+        List<JournalRecord> records = new ArrayList<>();
+        records.add(new JournalRecord.Promised(new HardState(term, Optional.of(self))));
+        switch (engine) {
+            case RAFT -> {
+                if (!found.tailFollows()) records.add(new JournalRecord.Rebased(found.base()));
+                records.add(new JournalRecord.Written(List.of(entry)));
+            }
+            case PAXOS -> {
+                // Only a chosen membership counts, so the whole log is declared chosen.
+                long base = found.base().index();
+                if (found.acceptedRounds().learned() < base)
+                    records.add(new JournalRecord.Superseded(base));
+                records.add(new JournalRecord.Truncated(entry.index()));
+                records.add(new JournalRecord.Written(List.of(entry)));
+                records.add(new JournalRecord.Learned(entry.index()));
+            }
+        }
+        return Optional.of(new GroupAppend(group, records));
+    }
+
+    /** The log of Paxos is its slots up to the first gap. */
+    private static RecoveredState asLog(EngineKind engine, RecoveredState found) {
+        if (engine == EngineKind.RAFT) return found;
+        long last = Math.max(found.base().index(), found.acceptedRounds().learned());
+        List<Entry> log = new ArrayList<>();
+        for (Entry entry : found.tail()) {
+            if (entry.index() > last + 1) break;
+            log.add(entry);
+            last = entry.index();
+        }
+        return new RecoveredState(
+                found.hardState(),
+                found.base(),
+                found.members(),
+                found.skipped(),
+                log,
+                true,
+                found.hole(),
+                found.acceptedRounds());
+    }
+
+    private static List<Entry> tail(RecoveredState found) {
+        return found.tailFollows() ? found.tail() : List.of();
+    }
+
+    private static LogId last(RecoveredState found) {
+        if (!tail(found).isEmpty()) return tail(found).getLast().id();
+        List<LogId> skipped = found.skipped().lastOfTerms();
+        return skipped.isEmpty() ? found.base() : skipped.getLast();
+    }
+
+    /** The members according to the newest entry that names them, anywhere in the log. */
+    private static Members members(RecoveredState found) {
+        Members members = found.members();
+        for (Entry entry : found.skipped().memberships()) members = Members.of(entry);
+        for (Entry entry : tail(found)) {
+            if (entry.kind() == Entry.Kind.MEMBERSHIP) members = Members.of(entry);
+        }
+        return members;
+    }
+
+    private static void checkRecoverable(NodeStorage storage) throws StartupException {
+        RecoveredState found = storage.recovered();
+        if (storage.binding().status() instanceof DataDirStatus.Refused(NodeId by)) {
+            throw new StartupException(
+                    "this node has lost its data directory ("
+                            + by
+                            + " knows it by another one): run --sole-survivor on a member that has"
+                            + " its disk");
+        }
+        refuseHole(found);
+        if (found.base().index() == 0 && found.tail().isEmpty()) {
+            throw noDataIn(storage.directory().path());
+        }
+    }
+
+    private static void refuseHole(RecoveredState found) throws StartupException {
+        if (found.hole().isEmpty()) return;
+        throw new StartupException(
+                "the journal has lost records, and no other member could repair it afterwards:"
+                        + " restore a snapshot instead");
+    }
+
+    private static void close(NodeStorage storage) throws StartupException {
+        try {
+            storage.journal().close();
+            storage.close();
+        } catch (IOException failed) {
+            throw new StartupException("cannot close the data directory: " + failed, failed);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.boot.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * A small text file whose last line is a checksum of the others. A write replaces it atomically, so
+ * after any failure it has either the old or the new text.
+ */
+final class ChecksummedFile {
+
+    /** The largest such file that is read, in bytes: more than the largest {@link RosterFile}. */
+    static final int BYTES_MAX = 4 << 20;
+
+    private static final String CHECKSUM_PREFIX = "crc32c: ";
+
+    private ChecksummedFile() {}
+
+    /** The content of a path. */
+    sealed interface Content {
+        /** There is no file. */
+        record Missing() implements Content {}
+
+        /** There is a text, but its checksum is wrong. */
+        record Corrupt(String text) implements Content {}
+
+        /** The text without its checksum. */
+        record Valid(String text) implements Content {}
+    }
+
+    /** Replaces the file durably. When this returns, a power cut cannot undo it. */
+    static void write(Path path, String text) throws IOException {
+        Path temporary = path.resolveSibling(path.getFileName() + ".new");
+        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text + checksumLine(text) + "\n");
+        try (var channel =
+                FileChannel.open(
+                        temporary,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE)) {
+            while (bytes.hasRemaining()) channel.write(bytes);
+            channel.force(true);
+        }
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory(path.toAbsolutePath().getParent());
+    }
+
+    /**
+     * Calls fsync on a directory, to make its changes durable: created, renamed and deleted files.
+     */
+    static void syncDirectory(Path directory) throws IOException {
+        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    static Content read(Path path) throws IOException {
+        byte[] bytes;
+        try (var in = Files.newInputStream(path)) {
+            bytes = in.readNBytes(BYTES_MAX + 1);
+        } catch (NoSuchFileException none) {
+            return new Content.Missing();
+        }
+        Optional<String> text = bytes.length > BYTES_MAX ? Optional.empty() : decode(bytes);
+        if (text.isEmpty()) return new Content.Corrupt("");
+        int at = text.get().lastIndexOf(CHECKSUM_PREFIX);
+        if (at < 0) return new Content.Corrupt(text.get());
+        String body = text.get().substring(0, at);
+        return text.get().substring(at).equals(checksumLine(body) + "\n")
+                ? new Content.Valid(body)
+                : new Content.Corrupt(text.get());
+    }
+
+    private static Optional<String> decode(byte[] bytes) {
+        try {
+            var decoder = StandardCharsets.UTF_8.newDecoder();
+            return Optional.of(decoder.decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException notText) {
+            return Optional.empty();
+        }
+    }
+
+    private static String checksumLine(String text) {
+        var checksum = new CRC32C();
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
+        return String.format(Locale.ROOT, "%s%08x", CHECKSUM_PREFIX, checksum.getValue());
+    }
+}

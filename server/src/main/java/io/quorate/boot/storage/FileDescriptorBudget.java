@@ -1,0 +1,82 @@
+package io.quorate.boot.storage;
+
+import io.quorate.adapter.rocks.RocksLimits;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/**
+ * Divides the file descriptors of this process, so that each store always finds one, whatever
+ * clients do. Each group and each ring has a store.
+ *
+ * @param limit how many the process may have
+ */
+public record FileDescriptorBudget(long limit) {
+
+    /**
+     * Reserved for jars, the journal, peers, snapshots, and files that are open only for a moment.
+     */
+    static final int RESERVED = 128;
+
+    private static final int STORE_FILES_MAX = 8_192;
+    private static final int STORE_DIVISOR = 5;
+    private static final int HTTP_CONNECTIONS_MAX = 256;
+    private static final int HTTP_DIVISOR = 20;
+
+    /** The smallest share. With less, a part could not work. */
+    private static final int SHARE_MIN = 16;
+
+    /** New stores may take this part of all descriptors. */
+    private static final int NEW_STORES_DIVISOR = 2;
+
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
+
+    static FileDescriptorBudget ofProcess() {
+        try {
+            var limit = OPEN_FILES.matcher(Files.readString(LIMITS));
+            if (limit.find()) return new FileDescriptorBudget(Long.parseLong(limit.group(1)));
+        } catch (IOException noProc) {
+            // Without /proc, the limit is unknown.
+        }
+        return new FileDescriptorBudget(Integer.MAX_VALUE);
+    }
+
+    /** Connections of probes, scrapes and consoles. */
+    public int httpConnections() {
+        return share(limit / HTTP_DIVISOR, HTTP_CONNECTIONS_MAX);
+    }
+
+    /** The files that so many stores may keep open together. */
+    public int storeFiles(int stores) {
+        long needed = Math.min((long) stores * RocksLimits.STORE_FILES_USUAL, storeFilesMax());
+        return share(Math.max(limit / STORE_DIVISOR, needed), STORE_FILES_MAX);
+    }
+
+    /** Connections of clients, beside so many stores. */
+    public int clientConnections(int stores) {
+        return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
+    }
+
+    /** With so many stores, this node lets the cluster create no more. */
+    public int storesCreatedMax() {
+        long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
+        return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
+    }
+
+    /** If the cluster has more stores all the same, this node opens up to so many. */
+    public int storesOpenedMax() {
+        return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
+    }
+
+    /** All but a few for clients. */
+    private long storeFilesMax() {
+        return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
+    }
+
+    private static int share(long wanted, int max) {
+        return Math.clamp(wanted, SHARE_MIN, max);
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.boot.storage;
+
+import io.quorate.boot.storage.ChecksummedFile.Content;
+import io.quorate.boot.storage.DataDirectoryException.Reason;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.replica.snapshot.ContentHash;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code identity}, which says to which node and cluster a data directory belongs. Only
+ * its format number ever changes.
+ *
+ * @param clusterId the cluster's
+ * @param node the node's name
+ * @param incarnation chosen at random when the directory was made: a node whose disk was wiped has
+ *     another
+ * @param engine that of group 1, because neither engine can continue the log of the other
+ * @param restoreId the name of the backup that the cluster began with, if it began with one
+ */
+record IdentityFile(
+        long clusterId,
+        NodeId node,
+        long incarnation,
+        EngineKind engine,
+        Optional<Bytes> restoreId) {
+
+    /** The layout of a directory with one group under Raft, which every version reads. */
+    private static final int FIRST_FORMAT = 1;
+
+    /** The layout with another engine, more groups or zones. Versions without those refuse it. */
+    private static final int FORMAT = 2;
+
+    static final String FILE = "identity";
+
+    private static final Pattern FORMAT_LINE =
+            Pattern.compile("quorate data directory, format ([0-9]{1,9})\n.*", Pattern.DOTALL);
+    private static final Pattern BODY =
+            Pattern.compile(
+                    """
+                    [^\n]*
+                    cluster-id: ([0-9a-f]{16})
+                    node-id: ([^\n]*)
+                    incarnation: ([0-9a-f]{16})
+                    (?:restored: ([0-9a-f]{64})
+                    )?(?:engine: ([a-z]+)
+                    )?\
+                    """);
+
+    void write(Path directory) throws IOException {
+        boolean isPlain =
+                engine == EngineKind.RAFT && !Files.exists(directory.resolve(RosterFile.FILE));
+        write(directory, isPlain ? FIRST_FORMAT : FORMAT);
+    }
+
+    /** Makes versions without groups refuse a directory, if it has an identity already. */
+    static void raiseFormat(Path directory) throws IOException {
+        Optional<IdentityFile> identity = read(directory);
+        if (identity.isPresent()) identity.get().write(directory, FORMAT);
+    }
+
+    /** Refuses the directory to a node with another engine. */
+    void requireEngine(Path directory, EngineKind wanted) throws DataDirectoryException {
+        if (wanted == engine) return;
+        throw new DataDirectoryException(
+                Reason.ANOTHER_ENGINE,
+                directory,
+                "was made with --engine "
+                        + engine.word()
+                        + ", and this node has --engine "
+                        + wanted.word()
+                        + "; to change the engine, restore a snapshot into a new cluster");
+    }
+
+    private void write(Path directory, int format) throws IOException {
+        ChecksummedFile.write(
+                directory.resolve(FILE),
+                String.format(
+                        Locale.ROOT,
+                        """
+                        quorate data directory, format %d
+                        cluster-id: %016x
+                        node-id: %s
+                        incarnation: %016x
+                        %s%s\
+                        """,
+                        format,
+                        clusterId,
+                        node,
+                        incarnation,
+                        restoreId
+                                .map(name -> "restored: " + ContentHash.hex(name) + "\n")
+                                .orElse(""),
+                        format == FIRST_FORMAT ? "" : "engine: " + engine.word() + "\n"));
+    }
+
+    /** Reads a directory's identity; empty if it has none yet. */
+    static Optional<IdentityFile> read(Path directory) throws IOException {
+        return switch (ChecksummedFile.read(directory.resolve(FILE))) {
+            case Content.Missing _ -> Optional.empty();
+            case Content.Corrupt invalid -> {
+                refuseNewer(directory, invalid.text());
+                throw corrupt(directory);
+            }
+            case Content.Valid valid -> {
+                refuseNewer(directory, valid.text());
+                Matcher body = BODY.matcher(valid.text());
+                if (!body.matches() || !NodeId.isValid(body.group(2))) throw corrupt(directory);
+                EngineKind engine =
+                        body.group(5) == null
+                                ? EngineKind.RAFT
+                                : EngineKind.named(body.group(5))
+                                        .orElseThrow(() -> corrupt(directory));
+                yield Optional.of(
+                        new IdentityFile(
+                                Long.parseUnsignedLong(body.group(1), 16),
+                                new NodeId(body.group(2)),
+                                Long.parseUnsignedLong(body.group(3), 16),
+                                engine,
+                                Optional.ofNullable(body.group(4))
+                                        .map(HexFormat.of()::parseHex)
+                                        .map(Bytes::wrap)));
+            }
+        };
+    }
+
+    /** A later format may use another checksum, so the format is checked first. */
+    private static void refuseNewer(Path directory, String text) throws DataDirectoryException {
+        Matcher format = FORMAT_LINE.matcher(text);
+        if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;
+        throw new DataDirectoryException(
+                Reason.NEWER,
+                directory,
+                "has format "
+                        + format.group(1)
+                        + " of a later version; this version reads up to format "
+                        + FORMAT);
+    }
+
+    private static DataDirectoryException corrupt(Path directory) {
+        return new DataDirectoryException(
+                Reason.DAMAGED,
+                directory,
+                "its file '" + FILE + "' is damaged, so kvd cannot tell which node it belongs to");
+    }
+}

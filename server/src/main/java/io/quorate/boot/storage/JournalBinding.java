@@ -1,0 +1,85 @@
+package io.quorate.boot.storage;
+
+import io.quorate.boot.storage.ChecksummedFile.Content;
+import io.quorate.boot.storage.DataDirectoryException.Reason;
+import io.quorate.core.NodeId;
+import io.quorate.replica.node.DataDirStatus;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code ties}. It binds a data directory to its journal, and stores whether the cluster
+ * has accepted the directory. It is written when the journal begins, before the node sends a
+ * message. If a directory has none, an earlier release has used it last, or its first start was
+ * interrupted.
+ *
+ * @param journal the identity of the journal that has this node's promises
+ * @param status how certain it is that the node has kept all its promises
+ */
+public record JournalBinding(long journal, DataDirStatus status) {
+
+    public static final String FILE = "ties";
+
+    private static final Pattern TEXT =
+            Pattern.compile("journal: ([0-9a-f]{16})\nfooting: (\\S+)(?: by (\\S+))?\n");
+
+    public void write(Path directory) throws IOException {
+        ChecksummedFile.write(
+                directory.resolve(FILE),
+                String.format(
+                        Locale.ROOT, "journal: %016x\nfooting: %s\n", journal, statusText(status)));
+    }
+
+    private static String statusText(DataDirStatus status) {
+        return switch (status) {
+            case DataDirStatus.Confirmed _ -> "sure";
+            case DataDirStatus.New _ -> "new";
+            case DataDirStatus.Unconfirmed _ -> "unconfirmed";
+            case DataDirStatus.Refused(NodeId by) -> "refused by " + by;
+        };
+    }
+
+    public static Optional<JournalBinding> read(Path directory) throws IOException {
+        return switch (ChecksummedFile.read(directory.resolve(FILE))) {
+            case Content.Missing _ -> Optional.empty();
+            case Content.Corrupt _ -> throw corrupt(directory);
+            case Content.Valid(String text) -> {
+                Matcher parts = TEXT.matcher(text);
+                if (!parts.matches()) throw corrupt(directory);
+                long journal = Long.parseUnsignedLong(parts.group(1), 16);
+                Optional<NodeId> by =
+                        Optional.ofNullable(parts.group(3))
+                                .filter(NodeId::isValid)
+                                .map(NodeId::new);
+                yield Optional.of(
+                        new JournalBinding(journal, status(directory, parts.group(2), by)));
+            }
+        };
+    }
+
+    private static DataDirStatus status(Path directory, String statusText, Optional<NodeId> by)
+            throws DataDirectoryException {
+        return switch (statusText) {
+            case "sure" -> new DataDirStatus.Confirmed();
+            case "new" -> new DataDirStatus.New();
+            case "unconfirmed" -> new DataDirStatus.Unconfirmed();
+            case "refused" -> new DataDirStatus.Refused(by.orElseThrow(() -> corrupt(directory)));
+            default -> throw corrupt(directory);
+        };
+    }
+
+    private static DataDirectoryException corrupt(Path directory) {
+        return new DataDirectoryException(
+                Reason.DAMAGED,
+                directory,
+                "its file '"
+                        + FILE
+                        + "' is damaged, and without it kvd cannot check that the journal belongs"
+                        + " to this node");
+    }
+}

@@ -1,0 +1,179 @@
+package io.quorate.boot.storage;
+
+import io.quorate.adapter.file.FileDisk;
+import io.quorate.adapter.file.FileStateDisk;
+import io.quorate.adapter.rocks.RocksLimits;
+import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.journal.ExpectedJournal;
+import io.quorate.replica.journal.Journal;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.journal.JournalLimits;
+import io.quorate.replica.journal.JournalVersionException;
+import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.storage.StateDirectories;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The opened and checked data directory, journal and first store of a node.
+ *
+ * @param binding as it is on the disk when the node starts
+ * @param roster as it is on the disk when the node starts
+ * @param recovered what the engine begins with
+ */
+public record NodeStorage(
+        DataDirectory directory,
+        JournalBinding binding,
+        RosterFile roster,
+        ResourceBudgets budgets,
+        Journal journal,
+        StateDirectories directories,
+        RocksStores stores,
+        KeyValueMachine state,
+        RecoveredState recovered) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+
+    /**
+     * The largest batch of the journal. In small segments it is a part of the segment, but always
+     * large enough for a command.
+     */
+    static final int BATCH_BYTES_MAX = 8 << 20;
+
+    /**
+     * Opens the data directory, the journal and the store.
+     *
+     * @param listener learns how long the store takes
+     * @throws StartupException if that fails; nothing is then open, and nothing of another node was
+     *     changed
+     */
+    public static NodeStorage open(KvdConfig config, StoreListener listener)
+            throws StartupException {
+        DataDirectory directory;
+        try {
+            directory =
+                    DataDirectory.open(
+                            config.node().dataDir(),
+                            config.id(),
+                            config.cluster().id(),
+                            config.consensus().engine());
+        } catch (DataDirectoryException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
+        try {
+            return open(directory, config, listener);
+        } catch (JournalCorruptException | JournalVersionException | IOException refused) {
+            close(directory);
+            throw new StartupException(refused.getMessage(), refused);
+        }
+    }
+
+    private static NodeStorage open(
+            DataDirectory directory, KvdConfig config, StoreListener listener)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        // An earlier process may have renamed the roster, and ended before that was durable.
+        ChecksummedFile.syncDirectory(directory.path());
+        Optional<JournalBinding> known = JournalBinding.read(directory.path());
+        RosterFile roster = RosterFile.read(directory.path());
+        Journal journal =
+                Journal.open(
+                        FileDisk.open(directory.journal()),
+                        journalLimits(config),
+                        expectedJournal(known, directory.knownPeers(), roster));
+        try {
+            journal.registerGroups(roster.directory());
+            ResourceBudgets budgets = ResourceBudgets.of(config);
+            var stores = new RocksStores(directory.store(), budgets.stores(), listener);
+            StateDirectories directories =
+                    StateDirectories.open(FileStateDisk.open(directory.store()), stores);
+            var state = new KeyValueMachine(directories.live(), budgets.shares().cache());
+            try {
+                Members members = state.members().orElse(config.firstMembers());
+                RecoveredState recovered =
+                        GroupStorage.LogSource.in(journal, config.id())
+                                .after(GroupId.FIRST, state.applied(), members);
+                if (recovered.hole().isPresent()) journal.holes().forEach(LOG::error);
+                JournalBinding binding = bindJournal(known, directory, journal);
+                return new NodeStorage(
+                        directory,
+                        binding,
+                        roster,
+                        budgets,
+                        journal,
+                        directories,
+                        stores,
+                        state,
+                        recovered);
+            } catch (IOException | JournalCorruptException refused) {
+                directories.close();
+                throw refused;
+            }
+        } catch (IOException | JournalCorruptException refused) {
+            journal.close();
+            throw refused;
+        }
+    }
+
+    /** A node that has met a peer or held a second group must have had a journal. */
+    private static ExpectedJournal expectedJournal(
+            Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
+        if (known.isPresent()) return new ExpectedJournal.WithIdentity(known.get().journal());
+        boolean isNew = met.isEmpty() && roster.directory().last().isFirst();
+        return isNew ? new ExpectedJournal.MayBeMissing() : new ExpectedJournal.MustExist();
+    }
+
+    /**
+     * A node that has never met a peer has promised nothing. So it is new, even if another release
+     * created its directory.
+     */
+    private static JournalBinding bindJournal(
+            Optional<JournalBinding> known, DataDirectory directory, Journal journal)
+            throws IOException {
+        if (known.isPresent()) return known.get();
+        DataDirStatus status =
+                directory.knownPeers().isEmpty()
+                        ? new DataDirStatus.New()
+                        : new DataDirStatus.Confirmed();
+        var binding = new JournalBinding(journal.identity(), status);
+        binding.write(directory.path());
+        return binding;
+    }
+
+    public static JournalLimits journalLimits(KvdConfig config) {
+        int segmentBytes = Math.toIntExact(config.storage().journalSegmentBytes());
+        return new JournalLimits(segmentBytes, Math.min(BATCH_BYTES_MAX, segmentBytes / 4));
+    }
+
+    public static RocksLimits storeLimits(KvdConfig config) {
+        return new RocksLimits(
+                config.storage().storeCacheBytes(),
+                config.storage().storeMemtableBytes(),
+                RocksLimits.DEFAULT.backgroundJobs(),
+                FileDescriptorBudget.ofProcess().storeFiles(1));
+    }
+
+    /** Closes the state and the directory. The journal's thread closes the journal. */
+    public void close() throws IOException {
+        directories.close();
+        directory.close();
+    }
+
+    private static void close(DataDirectory directory) throws StartupException {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            throw new StartupException("cannot close " + directory.path() + ": " + e, e);
+        }
+    }
+}

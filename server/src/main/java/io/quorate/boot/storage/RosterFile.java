@@ -1,0 +1,106 @@
+package io.quorate.boot.storage;
+
+import io.quorate.adapter.file.FileStateDisk;
+import io.quorate.boot.storage.ChecksummedFile.Content;
+import io.quorate.boot.storage.DataDirectoryException.Reason;
+import io.quorate.core.Bytes;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The file {@code roster}: a node's own copy of the keyspace directory, from which it starts its
+ * groups without asking group 1. It is durable before a new group sends a message, and before an
+ * ended one is deleted.
+ *
+ * @param epoch that of group 1, with which groups begin
+ */
+public record RosterFile(Directory directory, long epoch) {
+
+    public static final String FILE = "roster";
+
+    static final String GROUPS = "groups";
+    private static final Pattern TEXT =
+            Pattern.compile("epoch: ([0-9]{1,18})\ndirectory: ([0-9a-f]+)\n");
+
+    /** Where the states of a group other than 1 lie. */
+    public static Path statePath(Path dataDir, GroupId group) {
+        return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
+    }
+
+    /** Opens such a directory durably, also if an earlier process made it and ended at once. */
+    public static FileStateDisk openStates(Path statePath) throws IOException {
+        FileStateDisk opened = FileStateDisk.open(statePath);
+        ChecksummedFile.syncDirectory(statePath.toAbsolutePath().getParent());
+        return opened;
+    }
+
+    public void write(Path dataDir) throws IOException {
+        if (!Files.exists(dataDir.resolve(FILE))) IdentityFile.raiseFormat(dataDir);
+        String encoded = HexFormat.of().formatHex(directory.encode().toArray());
+        ChecksummedFile.write(
+                dataDir.resolve(FILE), "epoch: " + epoch + "\ndirectory: " + encoded + "\n");
+        FileStateDisk.open(dataDir.resolve(GROUPS));
+    }
+
+    /**
+     * @throws DataDirectoryException if the roster is corrupt, or older than the groups on the disk
+     */
+    static RosterFile read(Path dataDir) throws IOException {
+        RosterFile roster =
+                switch (ChecksummedFile.read(dataDir.resolve(FILE))) {
+                    case Content.Missing _ -> new RosterFile(Directory.EMPTY, 0);
+                    case Content.Corrupt _ -> throw corrupt(dataDir);
+                    case Content.Valid(String text) -> {
+                        Matcher parts = TEXT.matcher(text);
+                        if (!parts.matches()) throw corrupt(dataDir);
+                        Bytes encoded = Bytes.wrap(HexFormat.of().parseHex(parts.group(2)));
+                        yield new RosterFile(
+                                Directory.decode(encoded), Long.parseLong(parts.group(1)));
+                    }
+                };
+        for (GroupId group : onDisk(dataDir)) {
+            if (group.compareTo(roster.directory.last()) > 0) throw corrupt(dataDir);
+        }
+        return roster;
+    }
+
+    /** The groups that have ended, and still have files. */
+    public List<GroupId> endedOnDisk(Path dataDir) throws IOException {
+        return onDisk(dataDir).stream().filter(directory::hasEnded).toList();
+    }
+
+    /** Deletes the states of a group. They must be closed. */
+    public static void delete(Path dataDir, GroupId group) throws IOException {
+        FileStateDisk.open(dataDir.resolve(GROUPS))
+                .deleteDirectory(Integer.toString(group.value()));
+    }
+
+    private static List<GroupId> onDisk(Path dataDir) throws IOException {
+        if (!Files.isDirectory(dataDir.resolve(GROUPS))) return List.of();
+        try (Stream<Path> found = Files.list(dataDir.resolve(GROUPS))) {
+            return found.map(path -> path.getFileName().toString())
+                    .filter(name -> name.matches("[1-9][0-9]{0,8}"))
+                    .map(name -> new GroupId(Integer.parseInt(name)))
+                    .toList();
+        }
+    }
+
+    private static DataDirectoryException corrupt(Path dataDir) {
+        return new DataDirectoryException(
+                Reason.DAMAGED,
+                dataDir,
+                "its file '"
+                        + FILE
+                        + "' is damaged, missing or too old, and without it kvd cannot tell"
+                        + " in which groups this node has voted");
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorate.core;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * One group's share of a node-wide budget, such as a memory limit. A group that is busy alone may
+ * use all of it. One loop owns all shares of a budget, but any thread may make {@link #newShare}.
+ */
+public final class BudgetShare {
+
+    /** Each share may hold the budget divided by this, even if the others have taken all of it. */
+    private static final int GUARANTEED_DIVISOR = 256;
+
+    private static final class Budget {
+        private final long max;
+        private final Set<BudgetShare> holders = new LinkedHashSet<>();
+        private long held;
+
+        Budget(long max) {
+            this.max = max;
+        }
+    }
+
+    private final Budget budget;
+    private long held;
+
+    private BudgetShare(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** The first share of a new budget. */
+    public static BudgetShare of(long max) {
+        return new BudgetShare(new Budget(max));
+    }
+
+    /** The most that so many shares of a budget can hold together. */
+    public static long heldMax(long max, int shares) {
+        return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);
+    }
+
+    /** An empty share of the same budget. */
+    public BudgetShare newShare() {
+        return new BudgetShare(budget);
+    }
+
+    /** Sets how much the group holds now. A group that stops must set 0. */
+    public void hold(long amount) {
+        if (held == 0 && amount > 0) budget.holders.add(this);
+        if (held > 0 && amount == 0) budget.holders.remove(this);
+        budget.held += amount - held;
+        held = amount;
+    }
+
+    /** The limit for memory that cannot be evicted: what the other shares have left. */
+    public long capacity() {
+        return Math.max(budget.max - (budget.held - held), budget.max / GUARANTEED_DIVISOR);
+    }
+
+    /**
+     * How much of what it holds a cache may keep. If all hold too much, the largest ones shrink to
+     * a common level (max-min fairness). So the group that came first has no advantage.
+     */
+    public long retainLimit() {
+        if (budget.held <= budget.max) return held;
+        long level = -1;
+        for (long next = 0; next > level; next = fairShareAbove(level)) level = next;
+        return Math.min(held, level);
+    }
+
+    /** What each holder above a level gets, if those below it keep theirs. */
+    private long fairShareAbove(long level) {
+        long left = budget.max;
+        int above = 0;
+        for (BudgetShare holder : budget.holders) {
+            if (holder.held > level) above++;
+            else left -= holder.held;
+        }
+        return left / above;
+    }
+}

@@ -1,0 +1,66 @@
+package io.quorate.core.causal;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Signs causal contexts for clients, and verifies those that come back. A context that was forged,
+ * or that belongs to another key or keyspace, would supersede writes that nobody has seen. So each
+ * carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots. For one thread.
+ */
+public final class ContextSigner {
+
+    private static final int TAG_BYTES = 16;
+    private static final int BLOCK_BYTES = 64;
+
+    private final byte[] inner;
+    private final byte[] outer;
+    private final MessageDigest hash;
+
+    public ContextSigner(Ring ring) {
+        this.inner = padded(ring.secret(), 0x36);
+        this.outer = padded(ring.secret(), 0x5C);
+        try {
+            this.hash = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException missing) {
+            throw new InvariantViolation("every Java has SHA-256", missing);
+        }
+    }
+
+    private static byte[] padded(Bytes secret, int pad) {
+        byte[] block = Arrays.copyOf(secret.toArray(), BLOCK_BYTES);
+        for (int i = 0; i < BLOCK_BYTES; i++) block[i] = (byte) (block[i] ^ pad);
+        return block;
+    }
+
+    public Bytes sign(Bytes key, DotSet context) {
+        var to = new RowWriter(context.bytes() + TAG_BYTES);
+        RowCodec.write(to, context);
+        return to.raw(Bytes.wrap(tag(key, to.done()))).done();
+    }
+
+    /** The context, if this ring has signed these bytes for this key. */
+    public Optional<DotSet> verify(Bytes key, Bytes signed) {
+        int end = signed.size() - TAG_BYTES;
+        if (end < 0) return Optional.empty();
+        Bytes dots = signed.slice(0, end);
+        byte[] tag = signed.slice(end, signed.size()).toArray();
+        if (!MessageDigest.isEqual(tag(key, dots), tag)) return Optional.empty();
+        return RowReader.untrusted(dots, RowCodec::dots);
+    }
+
+    private byte[] tag(Bytes key, Bytes dots) {
+        Bytes text = new RowWriter(BLOCK_BYTES).sized(key).raw(dots).done();
+        hash.update(inner);
+        byte[] first = hash.digest(text.toArray());
+        hash.update(outer);
+        return Arrays.copyOf(hash.digest(first), TAG_BYTES);
+    }
+}

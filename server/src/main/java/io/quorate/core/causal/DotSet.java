@@ -1,0 +1,243 @@
+package io.quorate.core.causal;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * A set of dots, stored as runs: a version vector that can have gaps. It serves as a replica's
+ * clock, a row's context and a session's floor. With one run for each replica it is a plain version
+ * vector.
+ */
+public final class DotSet {
+
+    public static final DotSet NONE = new DotSet(new long[0]);
+
+    /** The dots from one number (inclusive) to another (exclusive). */
+    public record Run(long from, long to) {
+
+        public Dot first() {
+            return new Dot(from);
+        }
+
+        public Dot last() {
+            return new Dot(to - 1);
+        }
+
+        /** Whether its last dot is the last that an incarnation can have. */
+        public boolean endsIncarnation() {
+            return to % Dot.PER_INCARNATION == 0;
+        }
+
+        /** The part of it that lies in the incarnation of its last dot. */
+        public Run inLastIncarnation() {
+            return new Run(Math.max(from, incarnationStart(to - 1)), to);
+        }
+    }
+
+    private interface SetOperation {
+        boolean keeps(boolean isInThis, boolean isInOther);
+    }
+
+    /** Strictly ascending: where the first run begins, where it ends, where the second begins. */
+    private final long[] bounds;
+
+    private DotSet(long[] bounds) {
+        this.bounds = bounds;
+    }
+
+    public static DotSet of(Dot dot) {
+        return new DotSet(new long[] {dot.number(), dot.number() + 1});
+    }
+
+    /**
+     * The union of runs, which may be empty, overlap and come in any order.
+     *
+     * @throws IllegalArgumentException if a run goes backwards or has numbers that no dot has
+     */
+    public static DotSet of(List<Run> runs) {
+        List<Run> sorted = new ArrayList<>(runs);
+        sorted.sort(Comparator.comparingLong(Run::from));
+        long[] bounds = new long[2 * sorted.size()];
+        int size = 0;
+        for (Run run : sorted) {
+            if (run.from < 0 || run.from > run.to || run.to > Dot.END) {
+                throw new IllegalArgumentException("no run of dots: " + run);
+            }
+            if (size > 0 && run.from <= bounds[size - 1]) {
+                bounds[size - 1] = Math.max(bounds[size - 1], run.to);
+            } else if (run.from < run.to) {
+                bounds[size++] = run.from;
+                bounds[size++] = run.to;
+            }
+        }
+        return new DotSet(Arrays.copyOf(bounds, size));
+    }
+
+    /** All dots that a seat can give. */
+    public static DotSet ofSeat(int seat) {
+        return before(seat, Dot.INCARNATIONS);
+    }
+
+    /** All dots that a seat can give before an incarnation. */
+    public static DotSet before(int seat, long incarnation) {
+        long from = seat * Dot.PER_SEAT;
+        return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));
+    }
+
+    /** Ascending, with a gap between any two. */
+    public List<Run> runs() {
+        List<Run> runs = new ArrayList<>(runCount());
+        for (int i = 0; i < bounds.length; i += 2) runs.add(new Run(bounds[i], bounds[i + 1]));
+        return runs;
+    }
+
+    /** Each dot of a small set, ascending. */
+    public List<Dot> list() {
+        List<Dot> dots = new ArrayList<>();
+        for (Run run : runs()) {
+            for (long number = run.from; number < run.to; number++) dots.add(new Dot(number));
+        }
+        return dots;
+    }
+
+    /** The highest dot of a set that is not empty. */
+    public Dot last() {
+        return new Dot(bounds[bounds.length - 1] - 1);
+    }
+
+    public int runCount() {
+        return bounds.length / 2;
+    }
+
+    /** The number of dots. */
+    public long size() {
+        long size = 0;
+        for (int i = 0; i < bounds.length; i += 2) size += bounds[i + 1] - bounds[i];
+        return size;
+    }
+
+    /** At least the size of its encoding. */
+    public int bytes() {
+        return 3 + 9 * bounds.length;
+    }
+
+    public boolean isEmpty() {
+        return bounds.length == 0;
+    }
+
+    public boolean covers(Dot dot) {
+        return covers(dot.number(), dot.number() + 1);
+    }
+
+    public boolean covers(DotSet other) {
+        for (int i = 0; i < other.bounds.length; i += 2) {
+            if (!covers(other.bounds[i], other.bounds[i + 1])) return false;
+        }
+        return true;
+    }
+
+    private boolean covers(long from, long to) {
+        int above = Math.abs(Arrays.binarySearch(bounds, from) + 1);
+        return above % 2 == 1 && to <= bounds[above];
+    }
+
+    /** Whether a dot is in both. */
+    public boolean intersects(DotSet other) {
+        return !intersect(other).isEmpty();
+    }
+
+    public DotSet with(Dot dot) {
+        return covers(dot) ? this : with(of(dot));
+    }
+
+    /** The union. */
+    public DotSet with(DotSet other) {
+        if (covers(other)) return this;
+        return combine(other, (here, there) -> here || there);
+    }
+
+    /** The difference. */
+    public DotSet without(DotSet other) {
+        return combine(other, (here, there) -> here && !there);
+    }
+
+    /** The intersection. */
+    public DotSet intersect(DotSet other) {
+        return combine(other, (here, there) -> here && there);
+    }
+
+    private DotSet combine(DotSet other, SetOperation rule) {
+        long[] result = new long[bounds.length + other.bounds.length];
+        int size = 0;
+        int here = 0;
+        int there = 0;
+        while (here + there < result.length) {
+            long at = Math.min(bound(here), other.bound(there));
+            if (bound(here) == at) here++;
+            if (other.bound(there) == at) there++;
+            if (rule.keeps(here % 2 == 1, there % 2 == 1) != (size % 2 == 1)) result[size++] = at;
+        }
+        return new DotSet(Arrays.copyOf(result, size));
+    }
+
+    private long bound(int index) {
+        return index < bounds.length ? bounds[index] : Long.MAX_VALUE;
+    }
+
+    /** The whole runs that another set does not cover. Unlike a difference, this splits none. */
+    public DotSet runsNotCoveredBy(DotSet other) {
+        if (other.covers(this)) return NONE;
+        List<Run> runs = runs();
+        runs.removeIf(run -> other.covers(run.from, run.to));
+        return of(runs);
+    }
+
+    /** The dots of each incarnation up to its first gap. Lost messages add no runs to this set. */
+    public DotSet base() {
+        return startingAt(Dot.PER_INCARNATION - 1);
+    }
+
+    /** With all earlier dots of the same incarnations. */
+    public DotSet gapless() {
+        return startingAt(0);
+    }
+
+    /**
+     * Moves the start of each run ahead by some dots, and then back to the start of that
+     * incarnation.
+     */
+    private DotSet startingAt(long ahead) {
+        boolean isAligned = true;
+        for (int i = 0; i < bounds.length; i += 2)
+            isAligned &= bounds[i] == incarnationStart(bounds[i]);
+        if (isAligned) return this;
+        List<Run> runs = runs();
+        runs.replaceAll(
+                run -> new Run(Math.min(incarnationStart(run.from + ahead), run.to), run.to));
+        return of(runs);
+    }
+
+    private static long incarnationStart(long number) {
+        return number - number % Dot.PER_INCARNATION;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DotSet that && Arrays.equals(bounds, that.bounds);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bounds);
+    }
+
+    @Override
+    public String toString() {
+        var text = new StringJoiner(" ", "{", "}");
+        for (Run run : runs()) text.add(run.first() + "-" + run.last());
+        return text.toString();
+    }
+}

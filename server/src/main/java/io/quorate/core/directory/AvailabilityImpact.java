@@ -1,0 +1,45 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+
+import java.util.Collection;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * What a change of the members, or the stop of some, would do to one group or ring.
+ *
+ * @param reason words that can follow the keyspace's name
+ */
+public record AvailabilityImpact(boolean isSafe, String reason) {
+
+    static AvailabilityImpact safe(String reason) {
+        return new AvailabilityImpact(true, reason);
+    }
+
+    static AvailabilityImpact unsafe(String reason) {
+        return new AvailabilityImpact(false, reason);
+    }
+
+    static SortedSet<NodeId> without(Collection<NodeId> nodes, Collection<NodeId> others) {
+        var left = new TreeSet<>(nodes);
+        left.removeAll(others);
+        return left;
+    }
+
+    static SortedSet<NodeId> among(Collection<NodeId> nodes, Collection<NodeId> others) {
+        var common = new TreeSet<>(nodes);
+        common.retainAll(others);
+        return common;
+    }
+
+    static String names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
+    }
+
+    /** A remark such as "; down: n1, n2"; empty without nodes. */
+    static String remark(String label, Collection<NodeId> nodes) {
+        return nodes.isEmpty() ? "" : "; " + label + ": " + names(nodes);
+    }
+}

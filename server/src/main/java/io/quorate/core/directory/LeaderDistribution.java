@@ -1,0 +1,35 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.ToIntFunction;
+
+/** The rule for leader balancing: no voter leads two groups more than another. */
+public final class LeaderDistribution {
+
+    /** One node should transfer the leadership of a group to another. */
+    public record Move(NodeId from, NodeId to) {}
+
+    private LeaderDistribution() {}
+
+    /**
+     * The next move; empty if the leaders are spread evenly. Nodes that know the same leaders find
+     * the same move, so only one of them acts.
+     *
+     * @param voters those that are up
+     * @param leaders the leader of each group
+     */
+    public static Optional<Move> next(SortedSet<NodeId> voters, List<NodeId> leaders) {
+        if (voters.isEmpty()) return Optional.empty();
+        ToIntFunction<NodeId> led = voter -> Collections.frequency(leaders, voter);
+        NodeId most = Collections.max(voters, Comparator.comparingInt(led));
+        NodeId fewest = Collections.min(voters, Comparator.comparingInt(led));
+        boolean isEven = led.applyAsInt(most) - led.applyAsInt(fewest) <= 1;
+        return isEven ? Optional.empty() : Optional.of(new Move(most, fewest));
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.core.directory;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.TargetMembership;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Computes the membership changes that keep a group in sync with the members of group 1. Its leader
+ * may know an old membership of group 1. So it only takes steps that the cluster never takes back:
+ * it adds a node, gives it a vote, or removes a node that the cluster has removed. A node that is
+ * only missing stays. Addresses may go back, but links use those of group 1.
+ */
+public final class MembershipSync {
+
+    private MembershipSync() {}
+
+    /**
+     * The changes that a group could take next, the best first; none if it needs none. An engine
+     * may refuse one and take a later one: a group with dead voters may have to remove them before
+     * it can add anybody.
+     *
+     * @param cluster a committed membership of group 1
+     */
+    public static List<MembershipChange> steps(Members group, Members cluster) {
+        TargetMembership target = group.target();
+        var added = new TreeMap<NodeId, String>();
+        var promoted = new TreeSet<NodeId>();
+        var moved = new TreeMap<NodeId, String>();
+        for (Member node : cluster.members()) {
+            NodeId id = node.id();
+            Optional<Member> known = group.find(id);
+            if (known.isEmpty() && !group.isRemoved(id)) added.put(id, node.address());
+            if (hasVote(node, cluster) && target.learners().containsKey(id)) promoted.add(id);
+            if (known.isPresent() && !known.get().address().equals(node.address()))
+                moved.put(id, node.address());
+        }
+        var removed = new TreeSet<>(target.ids());
+        removed.retainAll(cluster.removed());
+        return Stream.<MembershipChange>of(
+                        new MembershipChange.AddLearners(added),
+                        new MembershipChange.Promote(promoted),
+                        new MembershipChange.Remove(removed),
+                        new MembershipChange.Readdress(moved))
+                .filter(change -> change.from(group) instanceof MembershipChange.Result.Valid)
+                .toList();
+    }
+
+    /**
+     * A node that still catches up in group 1 may fail, and the operator may call the change off. A
+     * group that already counted on its vote could be left without a majority.
+     */
+    private static boolean hasVote(Member node, Members cluster) {
+        return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());
+    }
+
+    /** Whether a group has committed the same voters and learners as the cluster has. */
+    public static boolean isInSync(EngineStatus group, Members cluster) {
+        return group.commitIndex() >= group.membersIndex()
+                && hasMembersOf(group.members(), cluster);
+    }
+
+    /** Whether a group has the same voters and learners as the cluster, committed or not. */
+    public static boolean hasMembersOf(Members members, Members cluster) {
+        return !members.isChanging()
+                && members.ids().equals(cluster.ids())
+                && members.voters().equals(cluster.voters());
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+
+import java.util.function.Consumer;
+
+/** The validated options of a request, its deadline, and the callback for its reply. */
+record CallContext(
+        int quorum,
+        long deadlineNanos,
+        RingSession session,
+        long sessionWaitNanos,
+        Consumer<RingReply> callback) {
+
+    CallContext {
+        sessionWaitNanos = Math.clamp(sessionWaitNanos, 0, RingRequest.SESSION_WAIT_NANOS);
+    }
+
+    /** How long it may wait from now on for what its session demands. */
+    long sessionNanosLeft(Timers timers) {
+        return Math.min(sessionWaitNanos, nanosLeft(timers));
+    }
+
+    long nanosLeft(Timers timers) {
+        return Math.max(0, deadlineNanos - timers.nowNanos());
+    }
+
+    void complete(RingReply reply) {
+        callback.accept(reply);
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingStatus;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The first step of anti-entropy: exchanges clock reports with each other holder, at every tick
+ * until the two agree.
+ */
+final class ClockExchange {
+
+    /** The least time between two comparisons for waiting sessions. */
+    private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
+
+    private final RingContext ctx;
+    private final Timers.Timer earlyExchange;
+
+    /** The last report of each member, under the current ring. */
+    private final Map<NodeId, ClockReport> reports = new TreeMap<>();
+
+    /** All that each peer has reported since it last joined. */
+    private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
+
+    /**
+     * For how many ticks each member has owed a response. A pause of this process is one tick.
+     * Until the ring is synced no reports are sent or accepted, so nobody owes one.
+     */
+    private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
+
+    ClockExchange(RingContext ctx) {
+        this.ctx = ctx;
+        this.earlyExchange = ctx.timers.timer();
+    }
+
+    Optional<ClockReport> reportOf(NodeId member) {
+        return Optional.ofNullable(reports.get(member));
+    }
+
+    /** Whether each of some members has given a report of which something holds. */
+    boolean allReport(List<NodeId> members, Predicate<ClockReport> holds) {
+        return members.stream().allMatch(member -> reportOf(member).filter(holds).isPresent());
+    }
+
+    int missedTicks(NodeId member) {
+        return missedTicks.getOrDefault(member, 0);
+    }
+
+    /** This member's report. */
+    ClockReport ownReport(NodeId to) {
+        RingMetadata durable = ctx.buffer.durable();
+        NodeClock clock = ctx.isHealthy() ? durable.clock() : NodeClock.NONE;
+        boolean leavesIncomplete = ctx.is(ReplicaCondition.LEAVING) && !durable.hasJoined(ctx.self);
+        return new ClockReport(
+                leavesIncomplete ? ReplicaCondition.JOINING : ctx.condition(),
+                clock.seen(),
+                clock.unlisted(),
+                durable.totals().digest(),
+                clock.strays().isEmpty() && durable.backlog().hints() == 0,
+                reportedDots.getOrDefault(to, DotSet.NONE));
+    }
+
+    /** Asks the holders that differ, and these members in any case. */
+    void tick(List<NodeId> witnesses) {
+        if (ctx.is(ReplicaCondition.OUTSIDE)) return;
+        Set<NodeId> asked = new TreeSet<>(witnesses);
+        for (NodeId peer : ctx.peers()) {
+            if (!agrees(peer)) asked.add(peer);
+        }
+        for (NodeId member : asked) {
+            if (ctx.isRingDurable()) missedTicks.merge(member, 1, Integer::sum);
+            sendCompare(member);
+        }
+    }
+
+    private boolean agrees(NodeId peer) {
+        ClockReport ownReport = ownReport(peer);
+        ClockReport its = reports.get(peer);
+        return its != null
+                && its.isSteady()
+                && ownReport.isSteady()
+                && its.seen().equals(ownReport.seen())
+                && its.digest() == ownReport.digest();
+    }
+
+    /** Compares with all other holders before the next tick. */
+    void exchangeSoon() {
+        if (earlyExchange.isSet() || ctx.is(ReplicaCondition.OUTSIDE)) return;
+        earlyExchange.set(EARLY_EXCHANGE_NANOS, () -> ctx.peers().forEach(this::sendCompare));
+    }
+
+    private void sendCompare(NodeId member) {
+        ctx.scheduleTick();
+        if (ctx.isRingDurable()) ctx.send(member, new RingMessage.Compare(ownReport(member)));
+    }
+
+    void onReport(NodeId from, ClockReport report) {
+        if (!ctx.peers().contains(from) && !ctx.peerSelector.members().contains(from)) return;
+        reports.put(from, report);
+        missedTicks.remove(from);
+        if (report.condition() != ReplicaCondition.SERVING) onPeerJoining(from);
+        else reportedDots.merge(from, report.seen().base(), ClockExchange::further);
+        ctx.scheduleTick();
+    }
+
+    private static DotSet further(DotSet earlier, DotSet now) {
+        return now.covers(earlier) ? now : earlier;
+    }
+
+    /** A peer merges all rows, so what it has reported before no longer binds it. */
+    void onPeerJoining(NodeId peer) {
+        reportedDots.remove(peer);
+    }
+
+    /** Acts on nothing that a member has reported until it reports again. */
+    void dropReport(NodeId member) {
+        reports.remove(member);
+        ctx.scheduleTick();
+    }
+
+    void onRingChanged() {
+        reports.clear();
+        missedTicks.clear();
+        reportedDots.keySet().retainAll(ctx.peers());
+        ctx.buffer.whenDurable(this::exchangeSoon);
+    }
+
+    List<RingStatus.Peer> status() {
+        if (ctx.is(ReplicaCondition.OUTSIDE)) return List.of();
+        return ctx.peers().stream().map(this::status).toList();
+    }
+
+    private RingStatus.Peer status(NodeId peer) {
+        DotSet its =
+                reportOf(peer)
+                        .map(ClockReport::seen)
+                        .orElse(reportedDots.getOrDefault(peer, DotSet.NONE));
+        long lacks = ctx.buffer.durable().clock().listed().without(its).size();
+        DotSet offered =
+                reportOf(peer).map(it -> it.seen().without(it.unlisted())).orElse(DotSet.NONE);
+        boolean isAhead = !ctx.buffer.durable().clock().seen().covers(offered);
+        return new RingStatus.Peer(
+                peer, reportOf(peer).map(ClockReport::condition), lacks, isAhead);
+    }
+}

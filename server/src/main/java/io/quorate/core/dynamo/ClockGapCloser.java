@@ -1,0 +1,79 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Closes the gaps that past incarnations and former replicas leave in the clock, so that it keeps
+ * one run for each seat. A write in a closed gap would count as deleted. So every member must have
+ * said, for several ticks in a row, that it has none.
+ */
+final class ClockGapCloser {
+
+    /** Longer than any request keeps a row in memory. */
+    private static final int QUIET_TICKS = 6;
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final ClockExchange clockExchange;
+    private final DotAllocator dotAllocator;
+    private DotSet gaps = DotSet.NONE;
+    private int quietTicks;
+
+    ClockGapCloser(
+            RingContext ctx,
+            RowMerger merger,
+            ClockExchange clockExchange,
+            DotAllocator dotAllocator) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.clockExchange = clockExchange;
+        this.dotAllocator = dotAllocator;
+    }
+
+    /** The members whose reports it waits for. */
+    List<NodeId> witnesses() {
+        if (gaps.isEmpty()) return List.of();
+        return Stream.concat(ctx.peers().stream(), nonHolders().stream()).toList();
+    }
+
+    private List<NodeId> nonHolders() {
+        return ctx.peerSelector.nonHolders(ctx.ring());
+    }
+
+    void tick() {
+        DotSet before = gaps;
+        gaps =
+                ctx.is(ReplicaCondition.SERVING)
+                        ? retiredDots().without(ctx.buffer.clock().seen())
+                        : DotSet.NONE;
+        if (gaps.isEmpty()) return;
+        ctx.scheduleTick();
+        quietTicks = before.covers(gaps) && nobodyHasAny() ? quietTicks + 1 : 0;
+        if (quietTicks >= QUIET_TICKS) merger.setClock(ctx.buffer.clock().withClosed(gaps));
+    }
+
+    private DotSet retiredDots() {
+        DotSet retiredDots = dotAllocator.retiredDots();
+        for (int seat = 0; seat < ctx.ring().seats().size(); seat++) {
+            if (ctx.ring().stage(seat) == Ring.Stage.GONE)
+                retiredDots = retiredDots.with(DotSet.ofSeat(seat));
+        }
+        return retiredDots;
+    }
+
+    private boolean nobodyHasAny() {
+        return clockExchange.ownReport(ctx.self).isSteady()
+                && ctx.buffer.clock().strays().isEmpty()
+                && witnesses().stream().allMatch(member -> clockExchange.missedTicks(member) == 0)
+                && clockExchange.allReport(
+                        ctx.peers(), its -> its.isSteady() && !its.seen().intersects(gaps))
+                && clockExchange.allReport(nonHolders(), ClockReport::isSettled);
+    }
+}

@@ -1,0 +1,91 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingStatus;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Anti-entropy by dots: gets the rows of the writes that a peer has reported and this replica
+ * lacks. One page is in flight at a time, and the next is asked for when it is synced.
+ */
+final class DeltaSync {
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final ClockExchange clockExchange;
+    private final Timers.Timer pageTimer;
+
+    /** Writes whose rows were too large. They wait for the next tick, and let the others pass. */
+    private DotSet postponed = DotSet.NONE;
+
+    private int turn;
+
+    DeltaSync(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.clockExchange = clockExchange;
+        this.pageTimer = ctx.timers.timer();
+    }
+
+    boolean isBusy() {
+        return pageTimer.isSet();
+    }
+
+    void tick() {
+        postponed = DotSet.NONE;
+    }
+
+    /** Asks the next peer that has something, unless a page is in flight. */
+    void pullIfBehind() {
+        if (isBusy() || !ctx.is(ReplicaCondition.SERVING) || !ctx.acceptsEdits()) return;
+        List<NodeId> peers = ctx.peers();
+        Collections.rotate(peers, turn++);
+        for (NodeId peer : peers) {
+            DotSet offered =
+                    clockExchange
+                            .reportOf(peer)
+                            .map(its -> its.seen().without(its.unlisted()))
+                            .orElse(DotSet.NONE);
+            DotSet wanted = offered.without(ctx.buffer.clock().seen()).without(postponed);
+            if (wanted.isEmpty()) continue;
+            ctx.send(peer, new RingMessage.Pull(wanted));
+            pageTimer.set(RingContext.TICK_NANOS / 2, () -> giveUp(peer));
+            return;
+        }
+    }
+
+    private void giveUp(NodeId peer) {
+        clockExchange.dropReport(peer);
+        pullIfBehind();
+    }
+
+    /** A page is valid whenever it arrives, so a late one is merged too. */
+    void onMissing(NodeId from, RingMessage.Missing missing) {
+        if (!ctx.acceptsRows()) return;
+        SortedMap<Bytes, DotSet> writes = new TreeMap<>();
+        missing.changes().forEach((dot, key) -> writes.merge(key, DotSet.of(dot), DotSet::with));
+        ctx.forAPage(
+                writes.keySet(), key -> merge(key, missing.page().filled(key), writes.get(key)));
+        merger.setClock(ctx.buffer.clock().withClosed(missing.closed()));
+        if (writes.isEmpty() && missing.closed().isEmpty()) clockExchange.dropReport(from);
+        pageTimer.cancel();
+        ctx.buffer.whenDurable(this::pullIfBehind);
+    }
+
+    private void merge(Bytes key, Row row, DotSet writes) {
+        switch (merger.merge(key, row, writes)) {
+            case CHANGED -> ctx.count(RingStatus.Count.ROWS_PULLED);
+            case TOO_LARGE -> postponed = postponed.with(writes);
+            case UNCHANGED -> {}
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowPage;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Anti-entropy by keys, a full sync (a "walk" in messages and metrics): merges all rows of one peer
+ * in key order, including those that it lacks, and then takes the clock that the peer had at the
+ * start. Nothing is overwritten, because this replica may have the only copy of a write.
+ */
+final class FullSync {
+
+    /** How often a page is asked for before the full sync is given up. */
+    private static final int TRIES_MAX = 6;
+
+    enum End {
+        COMPLETE,
+        GIVEN_UP
+    }
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final NodeId peer;
+    private final Consumer<End> then;
+    private final Timers.Timer retryTimer;
+    private RingMessage.Walk request;
+    private DotSet seenAtStart = DotSet.NONE;
+    private boolean isOver;
+
+    FullSync(RingContext ctx, RowMerger merger, NodeId peer, Consumer<End> then) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.peer = peer;
+        this.then = then;
+        this.retryTimer = ctx.timers.timer();
+        continueAt(Bytes.EMPTY);
+    }
+
+    NodeId peer() {
+        return peer;
+    }
+
+    private void continueAt(Bytes key) {
+        retryTimer.cancel();
+        request = new RingMessage.Walk(ctx.nextId(), key);
+        ctx.buffer.whenDurable(() -> sendRequest(1));
+    }
+
+    private void sendRequest(int tries) {
+        if (isOver) return;
+        ctx.send(peer, request);
+        retryTimer.set(
+                tries * RingContext.RESEND_NANOS,
+                tries < TRIES_MAX ? () -> sendRequest(tries + 1) : this::giveUp);
+    }
+
+    void onPage(RingMessage.Walked response) {
+        if (response.id() != request.id() || !ctx.acceptsRows()) return;
+        RowPage theirs = response.page();
+        if (request.from().isEmpty()) seenAtStart = theirs.seen();
+        merger.setFullSyncProgress(seenAtStart, request.from());
+        List<RowPage> both = List.of(theirs, ctx.buffer.page(request.from(), theirs.next()));
+        Optional<Bytes> next = RowPage.end(both);
+        boolean hasLostWrites = !theirs.seen().covers(seenAtStart);
+        if (hasLostWrites || !mergeAll(RowPage.keys(both), theirs)) {
+            giveUp();
+        } else if (next.isPresent()) {
+            merger.setFullSyncProgress(seenAtStart, next.get());
+            continueAt(next.get());
+        } else {
+            merger.setClock(ctx.buffer.clock().withClosed(response.closed()).withSeen(seenAtStart));
+            ctx.count(RingStatus.Count.WALKS);
+            end(End.COMPLETE);
+        }
+    }
+
+    private boolean mergeAll(Set<Bytes> keys, RowPage theirs) {
+        for (Bytes key : keys) {
+            RowMerger.Result result = merger.merge(key, theirs.filled(key), DotSet.NONE);
+            if (result == RowMerger.Result.TOO_LARGE) return false;
+            if (result == RowMerger.Result.CHANGED) ctx.count(RingStatus.Count.ROWS_PULLED);
+        }
+        return true;
+    }
+
+    void giveUp() {
+        end(End.GIVEN_UP);
+    }
+
+    private void end(End how) {
+        isOver = true;
+        retryTimer.cancel();
+        merger.setFullSyncProgress(DotSet.NONE, Bytes.EMPTY);
+        then.accept(how);
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The receiving side of hinted handoff. Fetches this replica's hints after anti-entropy, from one
+ * member at a time, and at its own pace. A hint is merged like any row, so a late one revives
+ * nothing.
+ */
+final class HintReplay {
+
+    /** About 4 MiB a second. */
+    private static final long NANOS_PER_BYTE = 240;
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final DeltaSync deltaSync;
+
+    /** Set as long as a member's hints are being fetched. */
+    private final Timers.Timer busy;
+
+    HintReplay(RingContext ctx, RowMerger merger, DeltaSync deltaSync) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.deltaSync = deltaSync;
+        this.busy = ctx.timers.timer();
+    }
+
+    void onHintsOffered(NodeId hintHolder) {
+        if (ctx.is(ReplicaCondition.SERVING) && !busy.isSet() && !deltaSync.isBusy())
+            requestHints(hintHolder, List.of());
+    }
+
+    private void requestHints(NodeId hintHolder, List<Hint.Id> taken) {
+        ctx.send(hintHolder, new RingMessage.TakeHints(taken));
+        busy.set(RingContext.TICK_NANOS, () -> {});
+    }
+
+    void onHints(NodeId hintHolder, List<Hint> hints) {
+        if (!ctx.acceptsRows()) return;
+        List<Hint.Id> taken = new ArrayList<>();
+        ctx.forAPage(
+                hints,
+                hint -> {
+                    if (merger.merge(hint.key(), hint.row(), DotSet.NONE)
+                            != RowMerger.Result.TOO_LARGE) taken.add(hint.id());
+                });
+        long pauseNanos = NANOS_PER_BYTE * hints.stream().mapToLong(Hint::bytes).sum();
+        if (taken.isEmpty()) busy.cancel();
+        else
+            ctx.buffer.whenDurable(
+                    () -> busy.set(pauseNanos, () -> requestHints(hintHolder, taken)));
+    }
+}

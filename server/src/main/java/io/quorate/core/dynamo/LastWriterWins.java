@@ -1,0 +1,63 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads choose among
+ * values. Merges must not: where stamps contradict contexts, two replicas could each drop the
+ * other's value. But a delete does not stay in its row, so it takes the earlier values along at
+ * once.
+ */
+final class LastWriterWins {
+
+    /** A stamp that is further ahead does not pull this clock along. */
+    private static final long AHEAD_MICROS_MAX = 60_000_000;
+
+    private static final Comparator<Sibling> ORDER =
+            Comparator.comparingLong(Sibling::stamp).thenComparing(Sibling::dot);
+
+    private long lastMicros;
+
+    static boolean appliesTo(Ring ring) {
+        return ring.settings().conflict() == RingSettings.Conflict.LAST_WRITER_WINS;
+    }
+
+    /** A row without the values that are earlier than one of its deletes. */
+    static Row withoutDeleted(Ring ring, Row row) {
+        if (!appliesTo(ring) || row.siblings().size() < 2) return row;
+        return row.siblings().stream()
+                .filter(Sibling::isDelete)
+                .max(ORDER)
+                .map(delete -> row.filter(it -> it.isDelete() || ORDER.compare(it, delete) > 0))
+                .orElse(row);
+    }
+
+    /** The values of a row that clients see. */
+    static List<Sibling> visibleValues(Ring ring, Row row) {
+        List<Sibling> values = row.values();
+        return appliesTo(ring) && values.size() > 1
+                ? List.of(Collections.max(values, ORDER))
+                : values;
+    }
+
+    /** The stamp of a write over a row. */
+    long stamp(long wallMillis, Row over) {
+        long wall = wallMillis * 1_000;
+        long stamp = after(lastMicros, wall);
+        for (Sibling sibling : over.siblings())
+            stamp = Math.max(stamp, after(sibling.stamp(), wall));
+        lastMicros = stamp;
+        return stamp;
+    }
+
+    private static long after(long stamp, long wall) {
+        return stamp - wall > AHEAD_MICROS_MAX ? wall : Math.max(wall, stamp + 1);
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.PageBudget;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.ScanRange;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Serves the requests of peers that read or merge rows. Only durable rows leave this member. */
+final class PeerRequestHandler {
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final RowScrubber scrubber;
+    private final GracefulShutdown shutdown;
+
+    PeerRequestHandler(
+            RingContext ctx, RowMerger merger, RowScrubber scrubber, GracefulShutdown shutdown) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.scrubber = scrubber;
+        this.shutdown = shutdown;
+    }
+
+    /** A joining replica takes the row too, but does not count toward W. */
+    void onMerge(NodeId from, RingMessage.Merge onMerge) {
+        if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;
+        RowMerger.Result result = merger.merge(onMerge.key(), onMerge.row(), DotSet.NONE);
+        if (result == RowMerger.Result.TOO_LARGE || !ctx.is(ReplicaCondition.SERVING)) return;
+        var merged = new RingMessage.Merged(onMerge.id());
+        ctx.buffer.whenDurable(() -> ctx.send(from, merged));
+    }
+
+    private boolean addsNoValue(Row row) {
+        return row.values().stream()
+                .allMatch(value -> ctx.buffer.clock().seen().covers(value.dot()));
+    }
+
+    void onFetch(NodeId from, RingMessage.Fetch onFetch) {
+        if (ctx.is(ReplicaCondition.SERVING) && (!shutdown.isBegun() || from.equals(ctx.self))) {
+            shutdown.onResponseSent(from);
+            DotSet lost = clock().lost(onFetch.requiredDots());
+            ctx.send(from, new RingMessage.Fetched(onFetch.id(), page(onFetch.span()), lost));
+        } else {
+            ctx.send(from, new RingMessage.Declined(onFetch.id()));
+        }
+    }
+
+    void onPull(NodeId from, DotSet wanted) {
+        if (!ctx.isHealthy()) return;
+        SortedMap<Dot, Bytes> changes = new TreeMap<>();
+        SortedMap<Bytes, Row> rows = new TreeMap<>();
+        var budget = new PageBudget(ctx.limits);
+        for (var change : ctx.stored.changes(wanted.intersect(clock().listed())).entrySet()) {
+            Bytes key = change.getValue();
+            Row row = rows.containsKey(key) ? Row.NONE : ctx.stored.row(key);
+            if (!budget.tryAdd(2 * key.size() + row.bytes())) break;
+            changes.put(change.getKey(), key);
+            rows.putIfAbsent(key, row);
+        }
+        var page = new RowPage(rows, Optional.empty(), clock().seen());
+        ctx.send(from, new RingMessage.Missing(changes, page, wanted.intersect(clock().closed())));
+    }
+
+    /** A full sync would spread every vanished row as a delete, so a scrub comes first. */
+    void onWalk(NodeId from, RingMessage.Walk onWalk) {
+        if (!ctx.isHealthy() || !ctx.peers().contains(from)) return;
+        if (onWalk.from().isEmpty() && !scrubber.isFresh()) {
+            scrubber.scrubFor(from, () -> onWalk(from, onWalk));
+        } else {
+            RowPage page = page(ScanRange.between(onWalk.from(), Optional.empty()));
+            ctx.send(from, new RingMessage.Walked(onWalk.id(), page, clock().closed()));
+        }
+    }
+
+    private RowPage page(ScanRange span) {
+        return ctx.stored.page(span, clock().seen());
+    }
+
+    private NodeClock clock() {
+        return ctx.buffer.durable().clock();
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/** The other members, and which of them to ask first. No guarantee depends on this being right. */
+final class PeerSelector {
+
+    private final NodeId self;
+
+    /** Those that were slow or suspected, the most recent last. */
+    private final List<NodeId> suspected = new ArrayList<>();
+
+    private List<NodeId> members = List.of();
+    private List<NodeId> down = List.of();
+
+    PeerSelector(NodeId self) {
+        this.self = self;
+    }
+
+    List<NodeId> members() {
+        return members;
+    }
+
+    void setMembers(List<NodeId> now) {
+        members = List.copyOf(now);
+        suspected.retainAll(members);
+    }
+
+    void setDown(List<NodeId> now) {
+        down = others(now);
+    }
+
+    boolean isDown(NodeId node) {
+        return down.contains(node);
+    }
+
+    void suspect(NodeId node) {
+        if (node.equals(self) || !members.contains(node)) return;
+        suspected.remove(node);
+        suspected.add(node);
+    }
+
+    /** Without this member. */
+    List<NodeId> others(List<NodeId> nodes) {
+        List<NodeId> others = new ArrayList<>(nodes);
+        others.remove(self);
+        return others;
+    }
+
+    /**
+     * Those that do not seem dead, this member first. Members differ in their order of the rest.
+     */
+    List<NodeId> alive(List<NodeId> nodes) {
+        List<NodeId> alive = new ArrayList<>(nodes);
+        Collections.rotate(alive, -(nodes.contains(self) ? nodes : members).indexOf(self));
+        alive.removeAll(down);
+        alive.sort(Comparator.comparingInt(suspected::indexOf));
+        return alive;
+    }
+
+    /** The members that hold nothing of a ring but hints. */
+    List<NodeId> nonHolders(Ring ring) {
+        List<NodeId> nonHolders = new ArrayList<>(members);
+        nonHolders.removeAll(ring.holders());
+        return nonHolders;
+    }
+}

@@ -1,0 +1,176 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.ScanRange;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Coordinates quorum reads: gathers the pages of R replicas, and of more if a session demands it.
+ * It needs no rows of its own, so any member can do it.
+ */
+final class ReadCoordinator {
+
+    /** After this time a read asks the other replicas too. */
+    private static final long HEDGE_NANOS = 20_000_000;
+
+    private final RingContext ctx;
+    private final RowReplicator replicator;
+    private final Map<Long, Read> reads = new LinkedHashMap<>();
+
+    /** A moving average of the size of pages. A read reserves that much before it asks. */
+    private long averagePageBytes;
+
+    ReadCoordinator(RingContext ctx, RowReplicator replicator) {
+        this.ctx = ctx;
+        this.replicator = replicator;
+    }
+
+    void get(Bytes key, RingRequest.RepairMode repair, CallContext callContext) {
+        new Read(ScanRange.of(key), repair, callContext, merged -> merged.completeGet(key)).begin();
+    }
+
+    void range(ScanRange span, RingRequest.RepairMode repair, CallContext callContext) {
+        new Read(span, repair, callContext, merged -> merged.completeRange(span.rowsMax())).begin();
+    }
+
+    void onFetched(NodeId from, RingMessage.Fetched response) {
+        averagePageBytes += (response.page().bytes() - averagePageBytes) / 8;
+        Read read = reads.get(response.id());
+        if (read != null) read.onPage(from, response);
+    }
+
+    void declined(NodeId from, long id) {
+        Read read = reads.get(id);
+        if (read != null && read.declined.add(from)) read.sendFetches(Integer.MAX_VALUE);
+    }
+
+    private final class Read {
+        private final RingMessage.Fetch fetch;
+        private final RingRequest.RepairMode repair;
+        private final CallContext callContext;
+        private final Consumer<ReadRepairer> then;
+        private final SortedMap<NodeId, RowPage> pages = new TreeMap<>();
+        private final Set<NodeId> asked = new TreeSet<>();
+        private final Set<NodeId> declined = new TreeSet<>();
+        private final Timers.Timer retryTimer = ctx.timers.timer();
+        private final Timers.Timer deadline = ctx.timers.timer();
+        private DotSet lost = DotSet.NONE;
+        private long reservedBytes;
+        private long pauseNanos = RingContext.RESEND_NANOS;
+        private boolean isBehind;
+
+        Read(
+                ScanRange span,
+                RingRequest.RepairMode repair,
+                CallContext callContext,
+                Consumer<ReadRepairer> then) {
+            this.fetch =
+                    new RingMessage.Fetch(
+                            ctx.nextId(), span, callContext.session().requiredForRead());
+            this.repair = repair;
+            this.callContext = callContext;
+            this.then = then;
+        }
+
+        void begin() {
+            reads.put(fetch.id(), this);
+            deadline.set(
+                    callContext.nanosLeft(ctx.timers),
+                    () -> refuse(RingRefusals.tooFew(pages.size(), callContext.quorum())));
+            retryTimer.set(HEDGE_NANOS, this::retry);
+            if (ctx.isOverMemoryLimit()) {
+                refuse(RingRefusals.OVERLOADED);
+            } else {
+                reserve(averagePageBytes * callContext.quorum());
+                sendFetches(callContext.quorum());
+            }
+        }
+
+        /** Ensures that so many replicas have been asked. */
+        void sendFetches(int count) {
+            List<NodeId> available = ctx.peerSelector.alive(ctx.ring().replicas());
+            available.removeAll(declined);
+            if (available.size() < callContext.quorum()) {
+                refuse(RingRefusals.tooFew(available.size(), callContext.quorum()));
+                return;
+            }
+            for (NodeId replica : available) {
+                if (asked.size() < count && asked.add(replica)) ctx.send(replica, fetch);
+            }
+        }
+
+        private void retry() {
+            asked.removeAll(pages.keySet());
+            asked.forEach(ctx.peerSelector::suspect);
+            asked.clear();
+            if (!isBehind) asked.addAll(pages.keySet());
+            retryTimer.set(pauseNanos, this::retry);
+            if (!isBehind) pauseNanos *= 2;
+            sendFetches(Integer.MAX_VALUE);
+        }
+
+        void onPage(NodeId from, RingMessage.Fetched response) {
+            pages.put(from, response.page());
+            pages.keySet().retainAll(ctx.ring().replicas());
+            lost = lost.with(response.lost());
+            DotSet seen = DotSet.NONE;
+            long bytes = 0;
+            for (RowPage page : pages.values()) {
+                seen = seen.with(page.seen());
+                bytes += page.bytes();
+            }
+            boolean hasGrown = bytes > reservedBytes;
+            if (hasGrown) reserve(bytes);
+            boolean hasQuorum = pages.size() >= callContext.quorum();
+            if (fetch.requiredDots().intersects(lost)) {
+                refuse(RingRefusals.LOST);
+            } else if (hasQuorum && seen.covers(fetch.requiredDots())) {
+                end();
+                then.accept(new ReadRepairer(ctx, replicator, repair, callContext, pages, lost));
+            } else if (hasGrown && ctx.isOverMemoryLimit()) {
+                refuse(RingRefusals.OVERLOADED);
+            } else if (hasQuorum && !isBehind) {
+                awaitSessionWrites();
+            }
+        }
+
+        private void awaitSessionWrites() {
+            isBehind = true;
+            deadline.set(
+                    callContext.sessionNanosLeft(ctx.timers), () -> refuse(RingRefusals.BEHIND));
+            sendFetches(Integer.MAX_VALUE);
+        }
+
+        private void reserve(long bytes) {
+            ctx.reserve(bytes - reservedBytes);
+            reservedBytes = bytes;
+        }
+
+        private void refuse(RingReply.Refused why) {
+            end();
+            callContext.complete(why);
+        }
+
+        private void end() {
+            reads.remove(fetch.id());
+            reserve(0);
+            retryTimer.cancel();
+            deadline.cancel();
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.PageBudget;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowPage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * Read repair: merges the pages of one read, repairs the stale replicas, and responds. A write that
+ * only one replica has could be read once and then be gone. So a confirmed read answers when N - R
+ * + 1 replicas have what it shows: any R replicas then include one of them.
+ */
+final class ReadRepairer {
+
+    private final RingContext ctx;
+    private final RowReplicator replicator;
+    private final CallContext callContext;
+    private final SortedMap<NodeId, RowPage> pages;
+    private final DotSet lost;
+    private final int copiesNeeded;
+    private final List<RingReply.Item> items = new ArrayList<>();
+    private final List<RingReply.Repaired> repairs = new ArrayList<>();
+    private Optional<Bytes> next = Optional.empty();
+    private DotSet seen = DotSet.NONE;
+    private boolean isConfirmed = true;
+
+    /** The repairs that the response waits for, and one more until all rows are merged. */
+    private int pending = 1;
+
+    ReadRepairer(
+            RingContext ctx,
+            RowReplicator replicator,
+            RingRequest.RepairMode repair,
+            CallContext callContext,
+            SortedMap<NodeId, RowPage> pages,
+            DotSet lost) {
+        this.ctx = ctx;
+        this.replicator = replicator;
+        this.callContext = callContext;
+        this.pages = pages;
+        this.lost = lost;
+        int copies = ctx.ring().settings().copies();
+        boolean confirms =
+                repair == RingRequest.RepairMode.CONFIRMED
+                        && callContext.quorum() >= RingSettings.majority(copies);
+        this.copiesNeeded = confirms ? copies - callContext.quorum() + 1 : 0;
+        for (RowPage page : pages.values()) seen = seen.with(page.seen().base());
+    }
+
+    void completeGet(Bytes key) {
+        Row merged = merged(key);
+        repair(key, merged);
+        addItem(key, merged);
+        countDown();
+    }
+
+    void completeRange(int itemsMax) {
+        var budget = new PageBudget(ctx.limits);
+        next = RowPage.end(pages.values());
+        for (Bytes key : RowPage.keys(pages.values())) {
+            Row merged = merged(key);
+            if (items.size() == itemsMax || !budget.tryAdd(key.size() + merged.bytes())) {
+                next = Optional.of(key);
+                break;
+            }
+            repair(key, merged);
+            if (!merged.values().isEmpty()) addItem(key, merged);
+        }
+        countDown();
+    }
+
+    private Row merged(Bytes key) {
+        Row merged = Row.NONE;
+        for (RowPage page : pages.values()) merged = merged.merge(page.filled(key));
+        seen = seen.with(merged.context());
+        return LastWriterWins.withoutDeleted(ctx.ring(), merged);
+    }
+
+    private void addItem(Bytes key, Row merged) {
+        List<Sibling> values = LastWriterWins.visibleValues(ctx.ring(), merged);
+        items.add(new RingReply.Item(key, values, ctx.signer.sign(key, merged.context())));
+    }
+
+    private void repair(Bytes key, Row merged) {
+        if (!RowMerger.fits(merged)) {
+            isConfirmed &= copiesNeeded == 0;
+            return;
+        }
+        List<NodeId> have = new ArrayList<>();
+        List<NodeId> lack = new ArrayList<>();
+        for (NodeId replica : pages.keySet()) {
+            Optional<RingReply.Repaired> shortfall = shortfall(replica, key, merged);
+            shortfall.ifPresent(repairs::add);
+            (shortfall.isEmpty() ? have : lack).add(replica);
+        }
+        if (have.size() < copiesNeeded && ctx.isOverMemoryLimit()) {
+            isConfirmed = false;
+            return;
+        }
+        lack.forEach(_ -> ctx.count(RingStatus.Count.READ_REPAIRS));
+        if (have.size() >= copiesNeeded) {
+            lack.forEach(
+                    replica -> ctx.send(replica, new RingMessage.Merge(ctx.nextId(), key, merged)));
+            return;
+        }
+        pending++;
+        var goal =
+                new RowReplicator.Goal(
+                        copiesNeeded,
+                        RingRequest.QuorumMode.REPLICAS,
+                        callContext.nanosLeft(ctx.timers));
+        replicator.repair(key, merged, have, goal, this::onRepaired);
+    }
+
+    /** Contexts alone do not count: they differ whenever some other key is being written. */
+    private Optional<RingReply.Repaired> shortfall(NodeId replica, Bytes key, Row merged) {
+        Row its = pages.get(replica).filled(key);
+        DotSet lacked = merged.dots().without(its.context());
+        DotSet outdated = its.filter(each -> !each.isDelete()).dots().without(merged.dots());
+        if (lacked.isEmpty() && outdated.isEmpty()) return Optional.empty();
+        return Optional.of(new RingReply.Repaired(replica, key, lacked.list(), outdated.list()));
+    }
+
+    private void onRepaired(RowReplicator.Copies copies) {
+        isConfirmed &= copies.areEnough();
+        countDown();
+    }
+
+    private void countDown() {
+        if (--pending > 0) return;
+        RingSession session = callContext.session().withRead(seen.gapless().without(lost));
+        var found = new RingReply.Found(items, next, List.copyOf(pages.keySet()), repairs, session);
+        callContext.complete(isConfirmed ? found : RingRefusals.NOT_CONFIRMED);
+    }
+}

@@ -1,0 +1,133 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingStatus;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Bootstraps a replica: decides with which peers it runs a full sync, one at a time. A replica that
+ * is new or has lost writes serves when it has run one with every other holder. It then has each
+ * acknowledged write of which any copy is left, whatever W that write had.
+ */
+final class ReplicaBootstrap {
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final ClockExchange clockExchange;
+
+    /** The peers with which a full sync has completed since the last loss. */
+    private final Set<NodeId> syncedPeers = new TreeSet<>();
+
+    /** The peers that had the same clock and other values. */
+    private final Set<NodeId> differing = new TreeSet<>();
+
+    private Optional<FullSync> fullSync = Optional.empty();
+    private boolean hasSyncedWithCompletePeer;
+
+    ReplicaBootstrap(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.clockExchange = clockExchange;
+    }
+
+    boolean isSyncing() {
+        return fullSync.isPresent();
+    }
+
+    /** Whether it has the rows of a replica that served: its own, or those of a peer. */
+    boolean hasData() {
+        return ctx.is(ReplicaCondition.SERVING) || hasSyncedWithCompletePeer;
+    }
+
+    /** Stops serving, because acknowledged writes may be gone. */
+    void onDataLoss(String evidence) {
+        RingMetadata metadata = ctx.buffer.metadata();
+        boolean isCorrupt = metadata.dataState() instanceof RingMetadata.DataState.Corrupt;
+        ctx.buffer.change(
+                isCorrupt ? metadata : metadata.with(new RingMetadata.DataState.Incomplete()));
+        if (ctx.is(ReplicaCondition.OUTSIDE)) return;
+        syncedPeers.clear();
+        hasSyncedWithCompletePeer = false;
+        fullSync.ifPresent(FullSync::giveUp);
+        ctx.count(RingStatus.Count.LOSSES);
+        ctx.log("serves nothing until it has merged the other replicas, because " + evidence);
+        clockExchange.exchangeSoon();
+    }
+
+    void onReport(NodeId from, ClockReport its) {
+        if (!ctx.is(ReplicaCondition.SERVING) || !ctx.peers().contains(from)) return;
+        ClockReport own = clockExchange.ownReport(from);
+        if (!own.seen().covers(its.reportedByReceiver())) {
+            onDataLoss(from + " knows of writes that this disk once had");
+        } else if (own.isSteady()
+                && its.digest() != own.digest()
+                && clockExchange.allReport(
+                        ctx.peers(), each -> each.isSteady() && each.seen().equals(own.seen()))) {
+            differing.add(from);
+        }
+    }
+
+    /** Ends a full sync that is no longer needed, begins one that is, or begins to serve. */
+    void reconcile() {
+        fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
+        if (isSyncing() || !ctx.acceptsRows()) return;
+        if (isJoining() && syncedPeers.containsAll(ctx.peers())) {
+            ctx.buffer.change(
+                    ctx.buffer.metadata().with(new RingMetadata.DataState.Joined(ctx.seat())));
+            ctx.log("has merged the other replicas, and serves");
+        }
+        fullSync =
+                ctx.peers().stream()
+                        .filter(
+                                peer ->
+                                        needsFullSync(peer)
+                                                && clockExchange.reportOf(peer).isPresent())
+                        .findFirst()
+                        .map(this::fullSync);
+    }
+
+    private FullSync fullSync(NodeId peer) {
+        boolean isComplete = clockExchange.allReport(List.of(peer), ClockReport::isComplete);
+        return new FullSync(
+                ctx,
+                merger,
+                peer,
+                end -> {
+                    hasSyncedWithCompletePeer |= isComplete && end == FullSync.End.COMPLETE;
+                    onSyncEnded(peer, end);
+                });
+    }
+
+    private boolean isJoining() {
+        return ctx.buffer.metadata().condition(ctx.self) == ReplicaCondition.JOINING;
+    }
+
+    private boolean needsFullSync(NodeId peer) {
+        if (!ctx.peers().contains(peer)) return false;
+        if (isJoining()) return !syncedPeers.contains(peer);
+        DotSet seen = ctx.buffer.clock().seen();
+        return differing.contains(peer)
+                || !clockExchange.allReport(List.of(peer), its -> seen.covers(its.unlisted()));
+    }
+
+    void onPage(RingMessage.Walked response) {
+        fullSync.ifPresent(current -> current.onPage(response));
+    }
+
+    private void onSyncEnded(NodeId peer, FullSync.End end) {
+        fullSync = Optional.empty();
+        differing.remove(peer);
+        if (end == FullSync.End.COMPLETE) syncedPeers.add(peer);
+        clockExchange.dropReport(peer);
+        ctx.timers.defer(this::reconcile);
+    }
+}

@@ -1,0 +1,247 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Machine;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.RingEffect;
+import io.quorate.core.dynamo.api.RingEnvelope;
+import io.quorate.core.dynamo.api.RingInput;
+import io.quorate.core.dynamo.api.RingLimits;
+import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowStore;
+
+import java.util.List;
+
+/**
+ * The Dynamo protocol's state machine for one member of a ring, whether or not it is a replica.
+ * This class only dispatches, and checks the ring version of each message. {@link
+ * RequestDispatcher} leads to the parts that serve clients, and {@link #tick} to those that work in
+ * the background.
+ */
+public final class RingMachine implements Machine<RingInput, RingEffect> {
+
+    private final RingContext ctx;
+    private final RequestDispatcher dispatcher;
+    private final ReadCoordinator readCoordinator;
+    private final WriteForwarder forwarder;
+    private final WriteCoordinator writeCoordinator;
+    private final RowReplicator replicator;
+    private final PeerRequestHandler peerRequests;
+    private final GracefulShutdown shutdown;
+    private final ClockExchange clockExchange;
+    private final DeltaSync deltaSync;
+    private final ReplicaBootstrap bootstrap;
+    private final RowScrubber scrubber;
+    private final ClockGapCloser gapCloser;
+    private final TombstonePruner pruner;
+    private final RingChangeProposer changeProposer;
+    private final HintedHandoff hintedHandoff;
+    private final HintReplay hintReplay;
+
+    /**
+     * @param metadata the metadata of the rows
+     * @param seed differs from start to start, so that no response to an earlier process is taken
+     */
+    public RingMachine(
+            NodeId self,
+            RingMetadata metadata,
+            RowStore rows,
+            RingLimits limits,
+            RingMemory memory,
+            long seed) {
+        ctx =
+                new RingContext(
+                        self,
+                        metadata,
+                        rows,
+                        limits,
+                        memory,
+                        seed,
+                        envelope -> receive(self, envelope),
+                        this::tick);
+        var merger = new RowMerger(ctx);
+        var dotAllocator = new DotAllocator(ctx);
+        shutdown = new GracefulShutdown(ctx);
+        clockExchange = new ClockExchange(ctx);
+        replicator = new RowReplicator(ctx);
+        readCoordinator = new ReadCoordinator(ctx, replicator);
+        forwarder = new WriteForwarder(ctx);
+        dispatcher = new RequestDispatcher(ctx, readCoordinator, forwarder);
+        writeCoordinator =
+                new WriteCoordinator(
+                        ctx,
+                        new LocalWriter(ctx, merger, dotAllocator),
+                        dotAllocator,
+                        replicator,
+                        clockExchange,
+                        shutdown);
+        deltaSync = new DeltaSync(ctx, merger, clockExchange);
+        bootstrap = new ReplicaBootstrap(ctx, merger, clockExchange);
+        scrubber = new RowScrubber(ctx, merger, bootstrap, clockExchange);
+        peerRequests = new PeerRequestHandler(ctx, merger, scrubber, shutdown);
+        gapCloser = new ClockGapCloser(ctx, merger, clockExchange, dotAllocator);
+        pruner = new TombstonePruner(ctx, merger, clockExchange);
+        changeProposer = new RingChangeProposer(ctx, clockExchange, bootstrap);
+        hintedHandoff = new HintedHandoff(ctx);
+        hintReplay = new HintReplay(ctx, merger, deltaSync);
+        ctx.timers.defer(ctx::scheduleTick);
+    }
+
+    @Override
+    public List<RingEffect> step(long nowNanos, RingInput input) {
+        ctx.timers.advanceTo(nowNanos);
+        run(() -> handle(input));
+        ctx.timers.runReady(this::run);
+        return ctx.takeEffects();
+    }
+
+    /** Work that meets a corrupt row ends there. Whoever waits for it has a deadline. */
+    private void run(Runnable work) {
+        try {
+            work.run();
+        } catch (RowStore.CorruptRowException corrupt) {
+            scrubber.onCorruption(corrupt.getMessage());
+        }
+    }
+
+    private void handle(RingInput input) {
+        switch (input) {
+            case RingInput.TurnBegins turn -> ctx.update(turn);
+            case RingInput.ClientRequest(long ticket, RingRequest call) ->
+                    dispatcher.handle(
+                            call, reply -> ctx.emit(new RingEffect.Respond(ticket, reply)));
+            case RingInput.Received(NodeId from, RingEnvelope envelope) -> receive(from, envelope);
+            case RingInput.ClusterChanged(ClusterUpdate update) -> onClusterUpdate(update);
+            case RingInput.PeerConnected() -> clockExchange.exchangeSoon();
+            case RingInput.PeerSuspected(NodeId peer) -> ctx.peerSelector.suspect(peer);
+            case RingInput.Persisted() -> {
+                ctx.buffer.onDurable();
+                ctx.scheduleTick();
+                writeCoordinator.onClockAdvanced();
+            }
+            case RingInput.JournalSpace room -> ctx.update(room);
+            case RingInput.DiskStall disk -> writeCoordinator.onDiskStall(disk);
+            case RingInput.Drain() -> shutdown.begin();
+            case RingInput.JournalHole() -> bootstrap.onDataLoss("its journal has lost entries");
+            case RingInput.TurnEnds() -> {
+                ctx.timers.runDue(this::run);
+                ctx.buffer.submitBatch();
+            }
+        }
+    }
+
+    private void onClusterUpdate(ClusterUpdate update) {
+        switch (update) {
+            case ClusterUpdate.RingChanged(Ring ring) -> adopt(ring);
+            case ClusterUpdate.VersionChanged version -> ctx.update(version);
+            case ClusterUpdate.DownChanged(List<NodeId> down) -> ctx.peerSelector.setDown(down);
+            case ClusterUpdate.MembersChanged(List<NodeId> members) -> {
+                ctx.peerSelector.setMembers(members);
+                changeProposer.reconcile();
+            }
+        }
+    }
+
+    private void adopt(Ring ring) {
+        if (!ring.isNewerThan(ctx.ring())) return;
+        ctx.buffer.change(ctx.buffer.metadata().withNewRing(ring, ctx.self));
+        ctx.log("the ring is at " + ring);
+        clockExchange.onRingChanged();
+    }
+
+    /** Rings spread with the messages, so a member needs no directory to learn of a change. */
+    private void receive(NodeId from, RingEnvelope envelope) {
+        RingMessage message = envelope.message();
+        int age = Long.compare(ctx.ring().version(), envelope.version());
+        if (age > 0 || (age < 0 && !(message instanceof RingMessage.NewRing))) {
+            ctx.send(from, new RingMessage.NewRing(ctx.ring()));
+        }
+        if (message instanceof RingMessage.Fenced && age > 0) return;
+        if (message instanceof RingMessage.SameVersion && (age != 0 || !ctx.isRingDurable()))
+            return;
+        dispatch(from, message);
+    }
+
+    private void dispatch(NodeId from, RingMessage message) {
+        switch (message) {
+            case RingMessage.Coordinate write -> writeCoordinator.onCoordinate(from, write);
+            case RingMessage.Coordinated response -> forwarder.onCoordinated(from, response);
+            case RingMessage.Merge merge -> peerRequests.onMerge(from, merge);
+            case RingMessage.Merged(long id) -> replicator.onMerged(from, id);
+            case RingMessage.Fetch fetch -> peerRequests.onFetch(from, fetch);
+            case RingMessage.Fetched response -> {
+                if (!forwarder.onFetched(from, response.id()))
+                    readCoordinator.onFetched(from, response);
+            }
+            case RingMessage.Declined(long id) -> {
+                forwarder.onDeclined(from, id);
+                readCoordinator.declined(from, id);
+            }
+            case RingMessage.Compare(ClockReport report) -> {
+                onReport(from, report);
+                ctx.send(from, new RingMessage.Compared(clockExchange.ownReport(from)));
+            }
+            case RingMessage.Compared(ClockReport report) -> onReport(from, report);
+            case RingMessage.Pull(DotSet wanted) -> peerRequests.onPull(from, wanted);
+            case RingMessage.Missing missing -> deltaSync.onMissing(from, missing);
+            case RingMessage.Walk walk -> {
+                clockExchange.onPeerJoining(from);
+                peerRequests.onWalk(from, walk);
+            }
+            case RingMessage.Walked response -> bootstrap.onPage(response);
+            case RingMessage.KeepHint hint -> hintedHandoff.store(from, hint);
+            case RingMessage.HintKept(long id) -> replicator.onHintStored(from, id);
+            case RingMessage.HintsWait() -> hintReplay.onHintsOffered(from);
+            case RingMessage.TakeHints(List<Hint.Id> taken) -> hintedHandoff.deliver(from, taken);
+            case RingMessage.Hints(List<Hint> hints) -> hintReplay.onHints(from, hints);
+            case RingMessage.NewRing(Ring ring) -> adopt(ring);
+        }
+    }
+
+    private void onReport(NodeId from, ClockReport report) {
+        clockExchange.onReport(from, report);
+        bootstrap.onReport(from, report);
+        bootstrap.reconcile();
+        deltaSync.pullIfBehind();
+    }
+
+    /** Each part that is not done asks for another tick. */
+    private void tick() {
+        changeProposer.reconcile();
+        bootstrap.reconcile();
+        deltaSync.tick();
+        scrubber.tick();
+        gapCloser.tick();
+        pruner.tick();
+        hintedHandoff.tick();
+        clockExchange.tick(gapCloser.witnesses());
+    }
+
+    /** Says when the next turn is needed, if nothing arrives. */
+    public void arm(Alarm alarm) {
+        ctx.timers.arm(alarm);
+    }
+
+    /** Whether a graceful shutdown still has to wait for this ring. */
+    public boolean isDraining() {
+        return shutdown.isInProgress();
+    }
+
+    public Ring ring() {
+        return ctx.ring();
+    }
+
+    public RingStatus status() {
+        return RingStatus.of(
+                ctx.buffer.durable(), ctx.condition(), clockExchange.status(), ctx.counts());
+    }
+}

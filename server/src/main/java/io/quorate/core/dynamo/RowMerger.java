@@ -1,0 +1,146 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowTotals;
+import io.quorate.core.dynamo.api.StoreEdit;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Merges rows, and keeps the clock consistent with them: the clock takes a dot only together with
+ * the row of its key.
+ */
+final class RowMerger {
+
+    /** A row and some clocks must fit into a message and into a journal batch, both of 8 MiB. */
+    static final int ROW_BYTES_MAX = 7 << 20;
+
+    enum Result {
+        CHANGED,
+        UNCHANGED,
+        /** Nothing was done. Only replicas that wrote apart while others were replaced get here. */
+        TOO_LARGE
+    }
+
+    private final RingContext ctx;
+    private final WriteBuffer buffer;
+    private TotalsRecount recount = new TotalsRecount();
+    private DotSet fullSyncClock = DotSet.NONE;
+    private Bytes fullSyncPosition = Bytes.EMPTY;
+
+    RowMerger(RingContext ctx) {
+        this.ctx = ctx;
+        this.buffer = ctx.buffer;
+    }
+
+    /** Begins a count that follows all changes, in place of the one before. */
+    TotalsRecount recount() {
+        recount = new TotalsRecount();
+        return recount;
+    }
+
+    /**
+     * A full sync has merged the keys before this one with a holder that has this clock. A key that
+     * both lack has no row to remember that, and a third replica could bring its deleted value
+     * back.
+     */
+    void setFullSyncProgress(DotSet clock, Bytes upTo) {
+        fullSyncClock = clock;
+        fullSyncPosition = upTo;
+    }
+
+    /** The buffered row of a key, filled. */
+    Row row(Bytes key) {
+        return fill(key, buffer.row(key));
+    }
+
+    private Row fill(Bytes key, Row row) {
+        Row filled = row.fill(buffer.clock().seen().base());
+        return key.compareTo(fullSyncPosition) < 0 ? filled.fill(fullSyncClock.base()) : filled;
+    }
+
+    /**
+     * Merges a filled row.
+     *
+     * @param writes dots of this key whose effect the row has. The clock always takes these
+     */
+    Result merge(Bytes key, Row theirs, DotSet writes) {
+        Row before = buffer.row(key);
+        Row merged = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before).merge(theirs));
+        DotSet seen = buffer.clock().seen();
+        DotSet newDots =
+                writes.with(withinGapLimit(theirs.dots().without(fullSyncClock))).without(seen);
+        return set(key, before, merged, newDots);
+    }
+
+    /** The dots, unless they would add gaps to a clock that has too many. */
+    private DotSet withinGapLimit(DotSet dots) {
+        DotSet seen = buffer.clock().seen();
+        int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());
+        return seen.with(dots).runCount() <= runsMax ? dots : DotSet.NONE;
+    }
+
+    /** Drops some deletes of a row, and the row itself if the clock says all that it says. */
+    void sweep(Bytes key, DotSet pruned) {
+        Row before = buffer.row(key);
+        // An earlier release has stored deletes beside earlier values.
+        Row row = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before));
+        Row swept = row.filter(each -> !each.isDelete() || !pruned.covers(each.dot()));
+        set(key, before, swept, DotSet.NONE);
+    }
+
+    private Result set(Bytes key, Row before, Row filled, DotSet newDots) {
+        NodeClock clock = buffer.clock().withListed(newDots);
+        DotSet strays = filled.dots().without(clock.seen());
+        if (!strays.isEmpty()) {
+            clock = clock.withStrays(clock.strays().with(strays.gapless()));
+            recount.markStray();
+        }
+        Row after = filled.strip(clock.seen().base());
+        if (newDots.isEmpty() && after.equals(before)) return Result.UNCHANGED;
+        long listedBytes = newDots.size() * (Long.BYTES + key.size());
+        long bytes = key.size() + after.bytes() + listedBytes;
+        if (bytes > ROW_BYTES_MAX || !fits(filled) || !clock.fits()) {
+            ctx.count(RingStatus.Count.ROWS_TOO_LARGE);
+            return Result.TOO_LARGE;
+        }
+        List<StoreEdit> edits = new ArrayList<>();
+        edits.add(new StoreEdit.SetRow(key, after));
+        if (before.hasTombstone() && !after.hasTombstone())
+            edits.add(new StoreEdit.DropTombstone(key));
+        for (Dot dot : newDots.list()) edits.add(new StoreEdit.ListChange(dot, key));
+        RowTotals difference = RowTotals.of(key, after).minus(RowTotals.of(key, before));
+        recount.onRowChanged(key, difference);
+        RingMetadata metadata = buffer.metadata().with(clock).plusChanges(listedBytes);
+        buffer.change(metadata.with(metadata.totals().plus(difference)), edits, bytes);
+        return Result.CHANGED;
+    }
+
+    /** Whether a row can be sent, journalled and decoded. */
+    static boolean fits(Row row) {
+        return row.bytes() <= ROW_BYTES_MAX
+                && row.siblings().size() <= RowCodec.SIBLINGS_MAX
+                && row.context().runCount() <= RowCodec.RUNS_MAX;
+    }
+
+    /** Changes the clock without a row, and drops the changes that it no longer lists. */
+    void setClock(NodeClock next) {
+        RingMetadata metadata = buffer.metadata();
+        if (next.equals(metadata.clock()) || !next.fits()) return;
+        DotSet dropped = metadata.clock().listed().without(next.listed());
+        double share = dropped.size() / Math.max(1.0, (double) metadata.clock().listed().size());
+        long freed = Math.round(share * (double) metadata.backlog().changesBytes());
+        buffer.change(
+                metadata.with(next).plusChanges(-freed),
+                List.of(new StoreEdit.DropChanges(dropped)),
+                dropped.bytes());
+    }
+}

@@ -1,0 +1,139 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Row;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRequest;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Replicates a row to the replicas that lack it, until enough have synced it or the time is up. */
+final class RowReplicator {
+
+    /** What a replication is taken to cost besides its row. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
+
+    /** Who has synced the row. */
+    record Copies(List<NodeId> replicas, List<NodeId> hints, boolean areEnough) {}
+
+    private final RingContext ctx;
+    private final Map<Long, Replication> replications = new LinkedHashMap<>();
+
+    RowReplicator(RingContext ctx) {
+        this.ctx = ctx;
+    }
+
+    /**
+     * Replicates the row of a write. This replica is among those that have it, unless its disk is
+     * slow.
+     */
+    void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
+        new Replication(key, row, Optional.of(dot), goal, then).begin(have);
+    }
+
+    /** Replicates a row that a read has merged, and that some replicas have already. */
+    void repair(Bytes key, Row row, List<NodeId> have, Goal goal, Consumer<Copies> then) {
+        new Replication(key, row, Optional.empty(), goal, then).begin(have);
+    }
+
+    /** The members that can be asked to keep a hint. */
+    List<NodeId> hintHolders() {
+        return ctx.peerSelector.alive(ctx.peerSelector.nonHolders(ctx.ring()));
+    }
+
+    void onMerged(NodeId by, long id) {
+        Replication replication = replications.get(id);
+        if (replication != null && replication.replicas.add(by)) replication.completeIfEnough();
+    }
+
+    void onHintStored(NodeId by, long id) {
+        Replication replication = replications.get(id);
+        if (replication != null && replication.hints.add(by)) replication.completeIfEnough();
+    }
+
+    private final class Replication {
+        private final RingMessage.Merge merge;
+        private final Optional<Dot> write;
+        private final Goal goal;
+        private final Consumer<Copies> then;
+        private final Set<NodeId> replicas = new LinkedHashSet<>();
+        private final Set<NodeId> hints = new LinkedHashSet<>();
+        private final Timers.Timer retryTimer = ctx.timers.timer();
+        private final Timers.Timer deadline = ctx.timers.timer();
+
+        Replication(Bytes key, Row row, Optional<Dot> write, Goal goal, Consumer<Copies> then) {
+            this.merge = new RingMessage.Merge(ctx.nextId(), key, row);
+            this.write = write;
+            this.goal = goal;
+            this.then = then;
+        }
+
+        void begin(List<NodeId> have) {
+            replications.put(merge.id(), this);
+            ctx.reserve(bytes());
+            replicas.addAll(have);
+            deadline.set(goal.timeoutNanos, this::end);
+            send(ctx.peerSelector::isDown, RingContext.RESEND_NANOS);
+            completeIfEnough();
+        }
+
+        /** Each pause is twice the one before, so that a slow replica is not flooded. */
+        private void send(Predicate<NodeId> isSilent, long pauseNanos) {
+            List<NodeId> lacking = ctx.ring().replicas();
+            lacking.removeAll(replicas);
+            for (NodeId replica : lacking) ctx.send(replica, merge);
+            lacking.removeIf(isSilent.negate());
+            if (!lacking.isEmpty()) write.ifPresent(dot -> sendHints(dot, lacking));
+            retryTimer.set(pauseNanos, () -> send(_ -> true, 2 * pauseNanos));
+        }
+
+        /** Different members stand in for different replicas, as far as there are any. */
+        private void sendHints(Dot dot, List<NodeId> silent) {
+            List<NodeId> holders = hintHolders();
+            if (holders.isEmpty()) return;
+            for (int i = 0; i < silent.size(); i++) {
+                var hint = new Hint.Id(ctx.ring().seatOf(silent.get(i)).orElseThrow(), dot);
+                ctx.send(
+                        holders.get(i % holders.size()),
+                        new RingMessage.KeepHint(merge.id(), hint, merge.key(), merge.row()));
+            }
+        }
+
+        void completeIfEnough() {
+            if (areEnough()) end();
+        }
+
+        /** A replica and its successor are one copy, and so are a hint and its holder's row. */
+        private boolean areEnough() {
+            replicas.retainAll(ctx.ring().replicas());
+            hints.removeAll(replicas);
+            int hintCopies = goal.quorumMode == RingRequest.QuorumMode.SLOPPY ? hints.size() : 0;
+            return replicas.size() + hintCopies >= goal.copies;
+        }
+
+        private void end() {
+            replications.remove(merge.id());
+            ctx.reserve(-bytes());
+            retryTimer.cancel();
+            deadline.cancel();
+            boolean areEnough = areEnough();
+            then.accept(new Copies(List.copyOf(replicas), List.copyOf(hints), areEnough));
+        }
+
+        private int bytes() {
+            return OVERHEAD_BYTES + merge.key().size() + merge.row().bytes();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.RowStore;
+import io.quorate.core.dynamo.api.StoreEdit;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Scrubs for corruption: checks all rows against their checksums and totals. Clocks do not reveal
+ * corruption, and a row that has vanished reads as deleted. So a corrupt replica gives up its
+ * clock, and with it every claim that a key is deleted. It keeps its good rows, which may be the
+ * only copies.
+ */
+final class RowScrubber {
+
+    private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
+
+    /**
+     * How long the result of a scrub is good enough for a full sync. A requester that has turned to
+     * other peers meanwhile must find it fresh when it comes back.
+     */
+    private static final long FRESH_NANOS = 60_000_000_000L;
+
+    /** About 8 MiB a second, for a scrub that nobody waits for. */
+    private static final long NANOS_PER_BYTE = 120;
+
+    /** Strays come in the order of keys, and so tear the clock into runs. */
+    private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
+
+    private final RingContext ctx;
+    private final WriteBuffer buffer;
+    private final RowMerger merger;
+    private final ReplicaBootstrap bootstrap;
+    private final ClockExchange clockExchange;
+    private final Timers.Timer next;
+    private final Timers.Timer fresh;
+    private final Map<NodeId, Runnable> waiting = new TreeMap<>();
+    private Optional<TotalsRecount> recount = Optional.empty();
+
+    /** Whether this scrub also lists the strays, because no peer's clock will bring them. */
+    private boolean adopts;
+
+    RowScrubber(
+            RingContext ctx,
+            RowMerger merger,
+            ReplicaBootstrap bootstrap,
+            ClockExchange clockExchange) {
+        this.ctx = ctx;
+        this.buffer = ctx.buffer;
+        this.merger = merger;
+        this.bootstrap = bootstrap;
+        this.clockExchange = clockExchange;
+        this.next = ctx.timers.timer();
+        this.fresh = ctx.timers.timer();
+    }
+
+    boolean isFresh() {
+        return fresh.isSet();
+    }
+
+    /** Runs an action after a scrub, in place of an earlier one for this peer. */
+    void scrubFor(NodeId peer, Runnable action) {
+        waiting.put(peer, action);
+        if (recount.isEmpty()) begin();
+    }
+
+    void tick() {
+        if (recount.isPresent() || ctx.is(ReplicaCondition.OUTSIDE)) return;
+        if (isCorrupt() || hasOrphans()) begin();
+        else if (!next.isSet()) next.set(firstDelayNanos(), this::begin);
+    }
+
+    /** Ids begin at random, so the rings of a node do not all scrub at once. */
+    private long firstDelayNanos() {
+        return PERIOD_NANOS - ctx.nextId() % (PERIOD_NANOS / 2);
+    }
+
+    private boolean isCorrupt() {
+        return buffer.metadata().dataState() instanceof RingMetadata.DataState.Corrupt;
+    }
+
+    private boolean hasOrphans() {
+        NodeClock clock = buffer.clock();
+        DotSet strays = clock.strays().without(clock.seen());
+        return !strays.isEmpty()
+                && ctx.is(ReplicaCondition.SERVING)
+                && !bootstrap.isSyncing()
+                && clock.seen().runCount() < ADOPTED_RUNS_MAX
+                && clockExchange.allReport(ctx.peers(), its -> !its.seen().intersects(strays));
+    }
+
+    void onCorruption(String evidence) {
+        if (isCorrupt()) return;
+        buffer.change(buffer.metadata().with(new RingMetadata.DataState.Corrupt()));
+        bootstrap.onDataLoss(evidence);
+        begin();
+    }
+
+    /** A lone replica keeps its clock: it has nobody to mislead, and nobody to learn from. */
+    private void begin() {
+        if (isCorrupt() && !ctx.peers().isEmpty()) merger.setClock(buffer.clock().reset());
+        fresh.cancel();
+        adopts = hasOrphans();
+        recount = Optional.of(merger.recount());
+        next.set(RingContext.PAUSE_NANOS, this::step);
+    }
+
+    private void step() {
+        next.set(RingContext.PAUSE_NANOS, this::step);
+        if ((adopts || isCorrupt()) && !ctx.acceptsEdits()) return;
+        TotalsRecount count = recount.orElseThrow();
+        try {
+            RowPage page = buffer.page(count.position(), Optional.empty());
+            if (adopts) page.rows().forEach(this::adopt);
+            count.add(page);
+            boolean isUrgent = adopts || isCorrupt() || !waiting.isEmpty();
+            if (page.next().isEmpty()) end(count);
+            else if (!isUrgent)
+                next.set(RingContext.PAUSE_NANOS + NANOS_PER_BYTE * page.bytes(), this::step);
+        } catch (RowStore.CorruptRowException corrupt) {
+            onCorruption(corrupt.getMessage());
+            buffer.change(
+                    buffer.metadata(),
+                    List.of(new StoreEdit.DropRow(corrupt.key())),
+                    corrupt.key().size());
+            next.cancel();
+            buffer.whenDurable(this::step);
+        }
+    }
+
+    private void adopt(Bytes key, Row row) {
+        DotSet seen = buffer.clock().seen();
+        if (seen.covers(row.dots())) return;
+        boolean isBelowLimit = seen.runCount() < ADOPTED_RUNS_MAX;
+        adopts &=
+                isBelowLimit && merger.merge(key, Row.NONE, row.dots()) == RowMerger.Result.CHANGED;
+    }
+
+    private void end(TotalsRecount count) {
+        ctx.count(RingStatus.Count.SCRUBS);
+        if (isCorrupt()) {
+            buffer.change(
+                    buffer.metadata()
+                            .with(count.totals())
+                            .with(new RingMetadata.DataState.Incomplete()));
+        } else if (!count.totals().equals(buffer.metadata().totals())) {
+            onCorruption("its rows do not add up to their digest");
+            return;
+        }
+        if (adopts && !count.hasStrays()) merger.setClock(buffer.clock().withStrays(DotSet.NONE));
+        recount = Optional.empty();
+        next.set(PERIOD_NANOS, this::begin);
+        fresh.set(FRESH_NANOS, () -> {});
+        waiting.values().forEach(ctx.timers::defer);
+        waiting.clear();
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Alarm;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** The machine's timers, and the work that it has deferred to the end of the step. */
+final class Timers {
+
+    /** One piece of work at most, which can be replaced or cancelled. */
+    final class Timer {
+        private final long order = timersCreated++;
+        private long dueNanos;
+        private Optional<Runnable> work = Optional.empty();
+
+        void set(long delayNanos, Runnable next) {
+            cancel();
+            dueNanos = nowNanos + delayNanos;
+            work = Optional.of(next);
+            timers.add(this);
+        }
+
+        boolean isSet() {
+            return work.isPresent();
+        }
+
+        void cancel() {
+            if (isSet()) timers.remove(this);
+            work = Optional.empty();
+        }
+    }
+
+    private final Queue<Runnable> ready = new ArrayDeque<>();
+    private final SortedSet<Timer> timers = new TreeSet<>(Timers::byTime);
+    private long timersCreated;
+    private long nowNanos;
+
+    private static int byTime(Timer one, Timer other) {
+        long later = one.dueNanos - other.dueNanos;
+        return Long.signum(later != 0 ? later : one.order - other.order);
+    }
+
+    void advanceTo(long now) {
+        nowNanos = now;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    Timer timer() {
+        return new Timer();
+    }
+
+    /** Runs work in this step, but not inside the caller. */
+    void defer(Runnable work) {
+        ready.add(work);
+    }
+
+    void runReady(Consumer<Runnable> runner) {
+        while (!ready.isEmpty()) runner.accept(ready.remove());
+    }
+
+    void runDue(Consumer<Runnable> runner) {
+        while (!timers.isEmpty() && nowNanos - timers.first().dueNanos >= 0) {
+            defer(timers.first().work.orElseThrow());
+            timers.first().cancel();
+            runReady(runner);
+        }
+    }
+
+    void arm(Alarm alarm) {
+        if (!timers.isEmpty()) alarm.at(timers.first().dueNanos);
+    }
+}

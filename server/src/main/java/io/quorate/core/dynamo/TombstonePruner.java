@@ -1,0 +1,91 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.ScanRange;
+
+/**
+ * Garbage-collects tombstones and the change list (the keys of dots), once all replicas have synced
+ * the writes or the list takes too much space. A replica that still lacks them needs a full sync.
+ */
+final class TombstonePruner {
+
+    private final RingContext ctx;
+    private final RowMerger merger;
+    private final ClockExchange clockExchange;
+    private final Timers.Timer sweepTimer;
+
+    /** The deletes that the last sweep was to drop. */
+    private DotSet swept = DotSet.NONE;
+
+    TombstonePruner(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
+        this.ctx = ctx;
+        this.merger = merger;
+        this.clockExchange = clockExchange;
+        this.sweepTimer = ctx.timers.timer();
+    }
+
+    void tick() {
+        if (!ctx.acceptsRows()) return;
+        RingMetadata durable = ctx.buffer.durable();
+        boolean isFull = durable.backlog().changesBytes() > ctx.limits.changesBytesMax();
+        DotSet unneeded = durable.clock().seen();
+        if (!isFull) {
+            for (NodeId peer : ctx.peerSelector.others(ctx.ring().replicas())) {
+                unneeded =
+                        unneeded.intersect(
+                                clockExchange
+                                        .reportOf(peer)
+                                        .map(ClockReport::seen)
+                                        .orElse(DotSet.NONE));
+            }
+        }
+        merger.setClock(ctx.buffer.clock().withPruned(unneeded));
+        DotSet deletes = unneededDeletes(durable.clock());
+        if (sweepTimer.isSet() || swept.equals(deletes)) return;
+        swept = deletes;
+        if (!deletes.isEmpty()) scheduleSweep(Bytes.EMPTY);
+    }
+
+    /**
+     * Where the last writer wins, a delete also beats earlier values that it has not seen. It stays
+     * until none can come: all holders have it, and this one has all that they had by then.
+     */
+    private DotSet unneededDeletes(NodeClock clock) {
+        DotSet deletes = clock.pruned();
+        if (!LastWriterWins.appliesTo(ctx.ring())) return deletes;
+        for (NodeId peer : ctx.peers()) {
+            DotSet its =
+                    clockExchange
+                            .reportOf(peer)
+                            .map(ClockReport::seen)
+                            .filter(clock.seen()::covers)
+                            .orElse(DotSet.NONE);
+            deletes = deletes.intersect(its);
+        }
+        return deletes;
+    }
+
+    private void scheduleSweep(Bytes from) {
+        sweepTimer.set(RingContext.PAUSE_NANOS, () -> sweep(from));
+    }
+
+    private void sweep(Bytes from) {
+        ctx.scheduleTick();
+        if (!ctx.acceptsRows()) {
+            swept = DotSet.NONE;
+            return;
+        }
+        if (ctx.buffer.durable().totals().tombstones() == 0) return;
+        ctx.forAPage(
+                ctx.stored.tombstones(from),
+                key -> {
+                    scheduleSweep(ScanRange.after(key));
+                    merger.sweep(key, swept.intersect(ctx.buffer.clock().pruned()));
+                });
+    }
+}

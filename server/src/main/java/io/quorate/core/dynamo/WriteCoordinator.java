@@ -1,0 +1,250 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingInput;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, fsyncs it, and only then
+ * sends its row to the other replicas. If the disk takes too long, the row goes out unsynced, and
+ * the others' copies make up W. Otherwise one hung disk would fail all writes that it had taken.
+ */
+final class WriteCoordinator {
+
+    /** What a waiting write is taken to cost besides its message. This also bounds their number. */
+    private static final int WAITING_BYTES = 8 << 10;
+
+    /** A write waits for this disk for half of its time, within these bounds. */
+    private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
+
+    private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
+
+    private record UnsyncedWrite(
+            long number,
+            RingMessage.Coordinate write,
+            LocalWriter.Written written,
+            CallContext callContext,
+            Timers.Timer slowDisk) {}
+
+    private record WaitingWrite(
+            RingMessage.Coordinate write, CallContext callContext, Timers.Timer sessionTimer) {}
+
+    private final RingContext ctx;
+    private final LocalWriter localWriter;
+    private final DotAllocator dotAllocator;
+    private final RowReplicator replicator;
+    private final ClockExchange clockExchange;
+    private final GracefulShutdown shutdown;
+    private final List<WaitingWrite> waiting = new ArrayList<>();
+
+    /** The writes that have a dot and are not sent yet, oldest first. */
+    private final Queue<UnsyncedWrite> unsynced = new ArrayDeque<>();
+
+    private long writes;
+    private boolean isDiskStalled;
+
+    WriteCoordinator(
+            RingContext ctx,
+            LocalWriter localWriter,
+            DotAllocator dotAllocator,
+            RowReplicator replicator,
+            ClockExchange clockExchange,
+            GracefulShutdown shutdown) {
+        this.ctx = ctx;
+        this.localWriter = localWriter;
+        this.dotAllocator = dotAllocator;
+        this.replicator = replicator;
+        this.clockExchange = clockExchange;
+        this.shutdown = shutdown;
+    }
+
+    void onDiskStall(RingInput.DiskStall disk) {
+        isDiskStalled = disk.isStalled();
+    }
+
+    void onCoordinate(NodeId from, RingMessage.Coordinate write) {
+        long timeout = Math.min(write.timeoutNanos(), RequestDispatcher.TIMEOUT_NANOS_MAX);
+        long left = from.equals(ctx.self) ? timeout : ctx.nanosLeftOf(timeout);
+        Consumer<RingReply> callback =
+                reply -> {
+                    shutdown.onWriteEnded();
+                    if (reply instanceof RingReply.Done) shutdown.onResponseSent(from);
+                    ctx.send(
+                            from,
+                            new RingMessage.Coordinated(write.id(), (RingReply.WriteReply) reply));
+                };
+        shutdown.onWriteStarted();
+        admit(
+                write,
+                new CallContext(
+                        write.w(),
+                        ctx.timers.nowNanos() + left,
+                        write.session(),
+                        write.sessionWaitNanos(),
+                        callback));
+    }
+
+    private void admit(RingMessage.Coordinate write, CallContext callContext) {
+        Optional<RingReply.Refused> whyRefuse = whyRefuse(write);
+        if (whyRefuse.isPresent()) callContext.complete(whyRefuse.get());
+        else if (callContext.nanosLeft(ctx.timers) == 0) callContext.complete(RingRefusals.EXPIRED);
+        else if (isBehind(write)) await(new WaitingWrite(write, callContext, ctx.timers.timer()));
+        else write(write, callContext);
+    }
+
+    private Optional<RingReply.Refused> whyRefuse(RingMessage.Coordinate write) {
+        if (!ctx.is(ReplicaCondition.SERVING) || shutdown.isBegun())
+            return Optional.of(RingRefusals.NOT_SERVING);
+        if (isDiskStalled) return Optional.of(RingRefusals.DISK_STALLED);
+        if (write.value().isPresent() ? !ctx.hasSpace() : !ctx.hasSpaceForDeletes())
+            return Optional.of(RingRefusals.NO_SPACE);
+        if (ctx.buffer.isCongested() || ctx.isOverMemoryLimit())
+            return Optional.of(RingRefusals.OVERLOADED);
+        int available = ctx.peerSelector.alive(ctx.ring().replicas()).size();
+        if (write.quorumMode() == RingRequest.QuorumMode.SLOPPY)
+            available += replicator.hintHolders().size();
+        if (available < write.w()) return Optional.of(RingRefusals.tooFew(available, write.w()));
+        boolean isLost = ctx.buffer.clock().hasLost(write.session().requiredForWrite());
+        return isLost ? Optional.of(RingRefusals.LOST) : Optional.empty();
+    }
+
+    private boolean isBehind(RingMessage.Coordinate write) {
+        return !ctx.buffer.clock().seen().covers(write.session().requiredForWrite());
+    }
+
+    private void await(WaitingWrite one) {
+        waiting.add(one);
+        ctx.reserve(WAITING_BYTES + one.write.bytes());
+        one.sessionTimer.set(
+                one.callContext.sessionNanosLeft(ctx.timers),
+                () -> {
+                    release(one);
+                    one.callContext.complete(RingRefusals.BEHIND);
+                });
+        clockExchange.exchangeSoon();
+    }
+
+    private void release(WaitingWrite one) {
+        waiting.remove(one);
+        ctx.reserve(-WAITING_BYTES - one.write.bytes());
+        one.sessionTimer.cancel();
+    }
+
+    /** Goes on with the writes whose demands the clock now covers. */
+    void onClockAdvanced() {
+        for (WaitingWrite one : List.copyOf(waiting)) {
+            if (isBehind(one.write)) continue;
+            release(one);
+            ctx.timers.defer(() -> admit(one.write, one.callContext));
+        }
+    }
+
+    private void write(RingMessage.Coordinate write, CallContext callContext) {
+        Optional<LocalWriter.Written> buffered = localWriter.apply(write);
+        if (buffered.isEmpty()) callContext.complete(RingRefusals.SIBLINGS_FULL);
+        else
+            awaitDisk(
+                    new UnsyncedWrite(
+                            ++writes, write, buffered.get(), callContext, ctx.timers.timer()));
+    }
+
+    private void awaitDisk(UnsyncedWrite one) {
+        unsynced.add(one);
+        ctx.buffer.whenDurable(() -> replicateUpTo(one, List.of(ctx.self)));
+        one.slowDisk.set(
+                Math.clamp(
+                        one.callContext.nanosLeft(ctx.timers) / 2,
+                        DISK_WAIT_NANOS_MIN,
+                        DISK_WAIT_NANOS_MAX),
+                () -> replicateUnsynced(one));
+    }
+
+    private void replicateUnsynced(UnsyncedWrite one) {
+        if (dotAllocator.isUniqueAfterCrash(unsynced.element().written.dot())
+                && dotAllocator.isUniqueAfterCrash(one.written.dot())) {
+            replicateUpTo(one, List.of());
+        } else if (one.callContext.nanosLeft(ctx.timers) > 0) {
+            one.slowDisk.set(DISK_WAIT_NANOS_MIN, () -> replicateUnsynced(one));
+        }
+    }
+
+    /** Earlier writes go first, because a row's context covers their dots. */
+    private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
+
+        while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
+            UnsyncedWrite one = unsynced.remove();
+            one.slowDisk.cancel();
+            replicate(one.write, one.written, one.callContext, have);
+        }
+    }
+
+    private void replicate(
+            RingMessage.Coordinate write,
+            LocalWriter.Written written,
+            CallContext callContext,
+            List<NodeId> have) {
+        var goal =
+                new RowReplicator.Goal(
+                        write.w(), write.quorumMode(), callContext.nanosLeft(ctx.timers));
+        replicator.write(
+                write.key(),
+                written.row(),
+                written.dot(),
+                have,
+                goal,
+                copies -> callContext.complete(reply(write, written, copies)));
+    }
+
+    private RingReply reply(
+            RingMessage.Coordinate write,
+            LocalWriter.Written written,
+            RowReplicator.Copies copies) {
+        var receipt =
+                new RingReply.Receipt(
+                        written.dot(),
+                        ctx.signer.sign(write.key(), written.context()),
+                        written.superseded(),
+                        written.row().values().size(),
+                        copies.replicas(),
+                        copies.hints());
+        if (copies.areEnough())
+            return new RingReply.Done(receipt, sessionAfter(write.session(), written.dot()));
+        String why =
+                "only "
+                        + copies.replicas().size()
+                        + " of "
+                        + write.w()
+                        + " replicas took the write in time";
+        // The context of a write that no disk has would make its readers wait for a lost dot.
+        return new RingReply.Unknown(
+                why, Optional.of(receipt).filter(_ -> !copies.replicas().isEmpty()));
+    }
+
+    /**
+     * Adds a dot to a session's floor. The earlier incarnations of this seat go in too, so that the
+     * floor does not grow by a run with each restart, unless that could hide a lost write in it.
+     */
+    private RingSession sessionAfter(RingSession session, Dot dot) {
+        NodeClock clock = ctx.buffer.durable().clock();
+        RingSession with = session.withWritten(DotSet.of(dot).gapless());
+        DotSet past = DotSet.before(dot.seat(), dot.incarnation());
+        DotSet earlier = session.written().intersect(past);
+        if (earlier.isEmpty() || !clock.seen().covers(past) || clock.hasLost(earlier)) return with;
+        return with.withWritten(past.without(clock.lost(DotSet.NONE)));
+    }
+}

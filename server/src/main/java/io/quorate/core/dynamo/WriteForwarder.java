@@ -1,0 +1,199 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.ScanRange;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Forwards a write to its coordinator: this member if it can, or else another replica. Once a
+ * replica has been sent the write, silence is no reason to try the next one, because the write
+ * would get two dots. So a write goes only to a replica that has just answered, if need be to a
+ * probe.
+ */
+final class WriteForwarder {
+
+    /** For this long after a response, a replica is sent writes without a probe. */
+    private static final long TRUST_NANOS = 100_000_000;
+
+    /** After this time the other replicas are probed too. */
+    private static final long HEDGE_NANOS = 20_000_000;
+
+    private final RingContext ctx;
+    private final Map<Long, Attempt> probing = new LinkedHashMap<>();
+    private final Map<Long, Attempt> sent = new LinkedHashMap<>();
+    private final Map<NodeId, Long> lastResponseNanos = new TreeMap<>();
+
+    WriteForwarder(RingContext ctx) {
+        this.ctx = ctx;
+    }
+
+    void begin(RingRequest.Write write, DotSet context, CallContext callContext) {
+        new Attempt(write, context, callContext).next();
+    }
+
+    /** Takes a replica's response to a read, and tells whether that read was a probe. */
+    boolean onFetched(NodeId from, long id) {
+        Attempt attempt = probing.get(id);
+        if (attempt != null && attempt.candidates.contains(from)) {
+            lastResponseNanos.put(from, ctx.timers.nowNanos());
+            attempt.endProbe();
+            attempt.send(from);
+        }
+        return attempt != null;
+    }
+
+    void onDeclined(NodeId from, long id) {
+        Attempt attempt = probing.get(id);
+        if (attempt == null || !attempt.candidates.remove(from)) return;
+        distrust(from);
+        attempt.endProbe();
+        attempt.refused(RingRefusals.NOT_SERVING);
+    }
+
+    void onCoordinated(NodeId from, RingMessage.Coordinated response) {
+        Attempt attempt = sent.remove(response.id());
+        if (attempt == null) return;
+        attempt.deadline.cancel();
+        if (response.reply() instanceof RingReply.Refused refusal
+                && attempt.mayTryAnother(refusal)) {
+            distrust(from);
+            attempt.refused(refusal);
+        } else {
+            if (response.reply() instanceof RingReply.Done)
+                lastResponseNanos.put(from, ctx.timers.nowNanos());
+            attempt.callContext.complete(response.reply());
+        }
+    }
+
+    private void distrust(NodeId replica) {
+        lastResponseNanos.remove(replica);
+        ctx.peerSelector.suspect(replica);
+    }
+
+    private boolean isTrusted(NodeId replica) {
+        lastResponseNanos.values().removeIf(then -> ctx.timers.nowNanos() - then > TRUST_NANOS);
+        return replica.equals(ctx.self) || lastResponseNanos.containsKey(replica);
+    }
+
+    private final class Attempt {
+        private final RingRequest.Write write;
+        private final DotSet context;
+        private final CallContext callContext;
+        private final List<NodeId> candidates = ctx.peerSelector.alive(ctx.ring().replicas());
+        private final Timers.Timer retryTimer = ctx.timers.timer();
+        private final Timers.Timer deadline = ctx.timers.timer();
+        private Optional<RingReply.Refused> refusal = Optional.empty();
+        private long probeId;
+
+        Attempt(RingRequest.Write write, DotSet context, CallContext callContext) {
+            this.write = write;
+            this.context = context;
+            this.callContext = callContext;
+        }
+
+        /** Whether the reason lies with the replica, and not with the write. */
+        boolean mayTryAnother(RingReply.Refused why) {
+            return switch (why.reason()) {
+                case TOO_FEW_REPLICAS, OVERLOADED, NO_SPACE, SHUTTING_DOWN -> true;
+                case SIBLINGS_FULL -> !write.context().isEmpty();
+                case INVALID, NOT_CONFIRMED, BEHIND, FUTURE_FLOOR -> false;
+            };
+        }
+
+        /** Keeps the refusal that says the most, in case no other replica takes the write. */
+        void refused(RingReply.Refused why) {
+            if (refusal.isEmpty() || !why.equals(RingRefusals.NOT_SERVING))
+                refusal = Optional.of(why);
+            next();
+        }
+
+        void next() {
+            if (candidates.isEmpty()) refuse();
+            else if (isTrusted(candidates.getFirst())) send(candidates.getFirst());
+            else probe();
+        }
+
+        private void refuse() {
+            callContext.complete(
+                    refusal.orElseGet(() -> RingRefusals.tooFew(0, callContext.quorum())));
+        }
+
+        /** A probe is a read of no keys. It may take half of the time that is left. */
+        private void probe() {
+            probeId = ctx.nextId();
+            probing.put(probeId, this);
+            var nothing = new ScanRange(write.key(), write.key(), 1);
+            var probe = new RingMessage.Fetch(probeId, nothing, DotSet.NONE);
+            NodeId first = candidates.getFirst();
+            ctx.send(first, probe);
+            retryTimer.set(
+                    HEDGE_NANOS,
+                    () -> {
+                        distrust(first);
+                        probeAll(probe);
+                    });
+            deadline.set(
+                    callContext.nanosLeft(ctx.timers) / 2,
+                    () -> {
+                        endProbe();
+                        refuse();
+                    });
+        }
+
+        private void probeAll(RingMessage.Fetch probe) {
+            candidates.forEach(replica -> ctx.send(replica, probe));
+            retryTimer.set(RingContext.RESEND_NANOS, () -> probeAll(probe));
+        }
+
+        void endProbe() {
+            probing.remove(probeId);
+            retryTimer.cancel();
+            deadline.cancel();
+        }
+
+        /** The coordinator gets nine tenths of the time, so that its receipt is back in time. */
+        void send(NodeId to) {
+            long left = callContext.nanosLeft(ctx.timers);
+            if (left == 0) {
+                callContext.complete(RingRefusals.EXPIRED);
+                return;
+            }
+            long id = ctx.nextId();
+            sent.put(id, this);
+            candidates.remove(to);
+            deadline.set(left, () -> giveUp(id, to));
+            var message =
+                    new RingMessage.Coordinate(
+                            id,
+                            write.key(),
+                            write.value(),
+                            context,
+                            callContext.quorum(),
+                            write.quorumMode(),
+                            left - left / 10,
+                            callContext.session(),
+                            callContext.sessionWaitNanos(),
+                            !write.context().isEmpty());
+            boolean readsTerms = to.equals(ctx.self) || ctx.hasVersion(ClusterVersion.WITH_REPAIRS);
+            ctx.send(to, readsTerms ? message : message.withoutOptions());
+        }
+
+        private void giveUp(long id, NodeId silent) {
+            sent.remove(id);
+            distrust(silent);
+            String why = "the coordinator " + silent + " did not answer in time";
+            callContext.complete(new RingReply.Unknown(why, Optional.empty()));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RowCodec;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The node clock: a replica's version vector over all writes of its ring.
+ *
+ * @param seen the dots whose effect is in its rows
+ * @param listed those of them whose keys it can still look up
+ * @param closed those of them that no holder had, and that therefore count as never given. Only the
+ *     newest runs are remembered
+ * @param pruned those of them for which it keeps nothing for the sake of other replicas
+ * @param strays includes the dot of every sibling in its rows that is not among those seen
+ */
+public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
+
+    public static final NodeClock NONE =
+            new NodeClock(DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE);
+
+    /** Each start of a replica closes one run, and each journal entry has them all. */
+    private static final int CLOSED_RUNS_MAX = 64;
+
+    public NodeClock {
+        strays = strays.runsNotCoveredBy(seen);
+    }
+
+    /** The dots that another replica can only get by a full sync over all rows. */
+    public DotSet unlisted() {
+        return seen.without(listed).without(closed);
+    }
+
+    public NodeClock withListed(DotSet dots) {
+        return new NodeClock(seen.with(dots), listed.with(dots), closed, pruned, strays);
+    }
+
+    public NodeClock withSeen(DotSet dots) {
+        return new NodeClock(seen.with(dots), listed, closed, pruned, strays);
+    }
+
+    public NodeClock withClosed(DotSet gaps) {
+        List<DotSet.Run> newest =
+                closed.with(gaps.without(seen)).runs().stream()
+                        .sorted(Comparator.comparingLong(run -> -run.first().incarnation()))
+                        .limit(CLOSED_RUNS_MAX)
+                        .toList();
+        return new NodeClock(seen.with(gaps), listed, DotSet.of(newest), pruned, strays);
+    }
+
+    public NodeClock withPruned(DotSet dots) {
+        return new NodeClock(seen, listed.without(dots), closed, pruned.with(dots), strays);
+    }
+
+    public NodeClock withStrays(DotSet dots) {
+        return new NodeClock(seen, listed, closed, pruned, dots);
+    }
+
+    /** A clock that claims nothing, for the same rows. */
+    public NodeClock reset() {
+        return NONE.withStrays(strays.with(seen.gapless()));
+    }
+
+    /**
+     * The closed dots that must have been given, and so were lost with a disk: those before a
+     * surviving dot of their incarnation, and those with which a run of a session's floor ends.
+     */
+    public DotSet lost(DotSet floor) {
+        List<DotSet.Run> lost = new ArrayList<>();
+        for (DotSet.Run run : closed.runs()) {
+            if (!run.endsIncarnation()) lost.add(run.inLastIncarnation());
+        }
+        for (DotSet.Run run : floor.runs()) {
+            if (!run.endsIncarnation() && closed.covers(run.last()))
+                lost.add(run.inLastIncarnation());
+        }
+        return DotSet.of(lost).intersect(closed);
+    }
+
+    public boolean hasLost(DotSet floor) {
+        return !floor.isEmpty() && floor.intersects(lost(floor));
+    }
+
+    /** Whether it can be decoded again. */
+    public boolean fits() {
+        int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
+        return runs + closed.runCount() <= RowCodec.RUNS_MAX;
+    }
+}

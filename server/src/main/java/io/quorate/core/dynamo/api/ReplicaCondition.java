@@ -1,0 +1,15 @@
+package io.quorate.core.dynamo.api;
+
+/** The state of a member in a ring, which decides what it may do. */
+public enum ReplicaCondition {
+    /** A replica that counts toward R and W. */
+    SERVING,
+    /** A replica that is new or has lost writes. It counts once it has merged all other holders. */
+    JOINING,
+    /** A holder that has found a bad row, and checks all its rows before it joins again. */
+    DAMAGED,
+    /** A former replica, which only hands off its rows. */
+    LEAVING,
+    /** No replica. It forwards requests, and stores hints. */
+    OUTSIDE
+}

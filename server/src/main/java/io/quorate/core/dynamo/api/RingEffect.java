@@ -1,0 +1,24 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.RingChange;
+
+import java.util.List;
+
+/** What a {@code RingMachine} asks of its driver. */
+public sealed interface RingEffect {
+
+    /** Fsync these together, then apply them, and then report {@link RingInput.Persisted}. */
+    record Persist(List<StoreEdit> edits, RingMetadata metadata) implements RingEffect {}
+
+    /** A message may be lost or overtaken, but must not arrive twice. */
+    record Send(NodeId to, RingEnvelope envelope) implements RingEffect {}
+
+    record Respond(long ticket, RingReply reply) implements RingEffect {}
+
+    /** Ask the directory for a change. */
+    record Propose(RingChange change) implements RingEffect {}
+
+    /** Write a line to the operator's log. */
+    record Log(String text) implements RingEffect {}
+}

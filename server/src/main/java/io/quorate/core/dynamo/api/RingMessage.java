@@ -1,0 +1,123 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.Row;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The peer messages of a ring. A response has the id of its request. */
+public sealed interface RingMessage {
+
+    /** Dropped if its sender knows an older ring, so that former replicas find no quorum. */
+    sealed interface Fenced extends RingMessage {}
+
+    /** Dropped unless both have synced the same ring, and so all writes of earlier ones. */
+    sealed interface SameVersion extends RingMessage {}
+
+    /**
+     * Give a write its dot. Never sent twice, and to a second replica only after a refusal.
+     *
+     * @param hasContext whether its client gave a context. That of a new keyspace has no dots
+     */
+    record Coordinate(
+            long id,
+            Bytes key,
+            Optional<Bytes> value,
+            DotSet context,
+            int w,
+            RingRequest.QuorumMode quorumMode,
+            long timeoutNanos,
+            RingSession session,
+            long sessionWaitNanos,
+            boolean hasContext)
+            implements RingMessage {
+
+        /** As members before cluster version 4 send it. */
+        public Coordinate(
+                long id,
+                Bytes key,
+                Optional<Bytes> value,
+                DotSet context,
+                int w,
+                RingRequest.QuorumMode quorumMode,
+                long timeoutNanos,
+                RingSession session) {
+            this(
+                    id,
+                    key,
+                    value,
+                    context,
+                    w,
+                    quorumMode,
+                    timeoutNanos,
+                    session,
+                    RingRequest.SESSION_WAIT_NANOS,
+                    !context.isEmpty());
+        }
+
+        /** Without what members before cluster version 4 cannot read. */
+        public Coordinate withoutOptions() {
+            return new Coordinate(id, key, value, context, w, quorumMode, timeoutNanos, session);
+        }
+
+        public int bytes() {
+            return key.size()
+                    + value.orElse(Bytes.EMPTY).size()
+                    + context.bytes()
+                    + session.bytes();
+        }
+    }
+
+    record Coordinated(long id, RingReply.WriteReply reply) implements RingMessage {}
+
+    /** Merge a whole filled row, of a write or of a repair. */
+    record Merge(long id, Bytes key, Row row) implements Fenced {}
+
+    /** A serving replica has synced the row. */
+    record Merged(long id) implements RingMessage {}
+
+    /** Send rows for a read whose session demands these dots. */
+    record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
+
+    /** The rows, and the writes that are known to be lost. */
+    record Fetched(long id, RowPage page, DotSet lost) implements RingMessage {}
+
+    /** The sender does not serve reads. */
+    record Declined(long id) implements RingMessage {}
+
+    record Compare(ClockReport report) implements SameVersion {}
+
+    record Compared(ClockReport report) implements SameVersion {}
+
+    /** Send the rows of the first of these dots. */
+    record Pull(DotSet wanted) implements Fenced {}
+
+    /** Some wanted dots with their keys, the rows of those keys, and the wanted closed dots. */
+    record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
+
+    /** Send the rows from this key on, for a full sync. It begins with no bytes. */
+    record Walk(long id, Bytes from) implements SameVersion {}
+
+    record Walked(long id, RowPage page, DotSet closed) implements Fenced {}
+
+    record KeepHint(long id, Hint.Id hint, Bytes key, Row row) implements Fenced {}
+
+    record HintKept(long id) implements RingMessage {}
+
+    /** The sender has hints for the receiver. */
+    record HintsWait() implements RingMessage {}
+
+    /** Drop these hints, which are synced here, and send the next. */
+    record TakeHints(List<Hint.Id> taken) implements RingMessage {}
+
+    /** A page of hints; an empty one if none are left. */
+    record Hints(List<Hint> hints) implements RingMessage {}
+
+    /** The sender's ring, which differs from the receiver's. */
+    record NewRing(Ring ring) implements RingMessage {}
+}

@@ -1,0 +1,105 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Ring;
+
+import java.util.OptionalInt;
+
+/** The metadata that a member stores about its rows. It changes in one batch with them. */
+public record RingMetadata(
+        Ring ring, DataState dataState, NodeClock clock, RowTotals totals, RepairBacklog backlog) {
+
+    /** How far the rows can be trusted. */
+    public sealed interface DataState {
+
+        /** They have every write that was acknowledged for this seat. */
+        record Joined(int seat) implements DataState {}
+
+        /** They agree with the clock, but may lack acknowledged writes. */
+        record Incomplete() implements DataState {}
+
+        /** Some of them are wrong or gone. */
+        record Corrupt() implements DataState {}
+    }
+
+    /** The change list and the hints that the member stores for other replicas. */
+    public record RepairBacklog(long changesBytes, long hints, long hintBytes) {}
+
+    /**
+     * The metadata of an empty store. An initial replica serves at once, so a new keyspace waits
+     * for nobody.
+     */
+    public static RingMetadata initial(Ring ring, NodeId self) {
+        int seat = ring.seatOf(self).orElse(Dot.SEATS_MAX);
+        boolean isFounder = seat < ring.settings().copies();
+        DataState dataState = isFounder ? new DataState.Joined(seat) : new DataState.Incomplete();
+        return new RingMetadata(
+                ring, dataState, NodeClock.NONE, RowTotals.NONE, new RepairBacklog(0, 0, 0));
+    }
+
+    public ReplicaCondition condition(NodeId self) {
+        OptionalInt seat = ring.seatOf(self);
+        if (seat.isEmpty()) return ReplicaCondition.OUTSIDE;
+        if (dataState instanceof DataState.Corrupt) return ReplicaCondition.DAMAGED;
+        if (!ring.stage(seat.getAsInt()).isReplica()) return ReplicaCondition.LEAVING;
+        return hasJoined(self) ? ReplicaCondition.SERVING : ReplicaCondition.JOINING;
+    }
+
+    /** Whether a holder has served in its seat, and has lost nothing since. */
+    public boolean hasJoined(NodeId self) {
+        return ring.seatOf(self).stream()
+                .anyMatch(seat -> dataState.equals(new DataState.Joined(seat)));
+    }
+
+    /** The metadata of a store from a backup. Its rows are all that the restored ring has. */
+    public RingMetadata restored(Ring restored) {
+        boolean isCorrupt = dataState instanceof DataState.Corrupt;
+        return with(restored).with(isCorrupt ? dataState : new DataState.Joined(Dot.SEATS_MAX));
+    }
+
+    /**
+     * The metadata under a later ring. The first replicas after a restore all begin with the rows
+     * of the backup, so they serve at once, like initial replicas. Any later one may have missed
+     * writes.
+     */
+    public RingMetadata withNewRing(Ring next, NodeId self) {
+        int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);
+        boolean isFounder =
+                ring.holders().isEmpty()
+                        && dataState instanceof DataState.Joined
+                        && seat < ring.seats().size() + ring.settings().copies();
+        return with(next).with(isFounder ? new DataState.Joined(seat) : dataState);
+    }
+
+    RingMetadata with(Ring next) {
+        return new RingMetadata(next, dataState, clock, totals, backlog);
+    }
+
+    public RingMetadata with(DataState next) {
+        return new RingMetadata(ring, next, clock, totals, backlog);
+    }
+
+    public RingMetadata with(NodeClock next) {
+        return new RingMetadata(ring, dataState, next, totals, backlog);
+    }
+
+    public RingMetadata with(RowTotals next) {
+        return new RingMetadata(ring, dataState, clock, next, backlog);
+    }
+
+    private RingMetadata with(RepairBacklog next) {
+        return new RingMetadata(ring, dataState, clock, totals, next);
+    }
+
+    public RingMetadata plusChanges(long bytes) {
+        return with(
+                new RepairBacklog(backlog.changesBytes + bytes, backlog.hints, backlog.hintBytes));
+    }
+
+    public RingMetadata plusHints(int count, long bytes) {
+        return with(
+                new RepairBacklog(
+                        backlog.changesBytes, backlog.hints + count, backlog.hintBytes + bytes));
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.core.dynamo.api;
+
+/** The errors with which a ring refuses requests. */
+public final class RingRefusals {
+
+    public static final RingReply.Refused BEHIND =
+            new RingReply.Refused(
+                    RingReply.Reason.BEHIND,
+                    "the replicas within reach lack writes that this session has seen");
+    public static final RingReply.Refused LOST =
+            new RingReply.Refused(
+                    RingReply.Reason.FUTURE_FLOOR,
+                    "this session depends on a write that was lost with a disk; begin a new one");
+    public static final RingReply.Refused OVERLOADED =
+            new RingReply.Refused(
+                    RingReply.Reason.OVERLOADED, "too many requests wait for disks or replicas");
+    public static final RingReply.Refused NO_SPACE =
+            new RingReply.Refused(RingReply.Reason.NO_SPACE, "the replica's disk is full");
+    public static final RingReply.Refused NOT_CONFIRMED =
+            new RingReply.Refused(
+                    RingReply.Reason.NOT_CONFIRMED,
+                    "the replicas differ, and too few of them took the repair in time");
+    public static final RingReply.Refused SIBLINGS_FULL =
+            new RingReply.Refused(
+                    RingReply.Reason.SIBLINGS_FULL,
+                    "the key has no room for another sibling; get it, and put with its context");
+    public static final RingReply.Refused NOT_SERVING =
+            new RingReply.Refused(
+                    RingReply.Reason.TOO_FEW_REPLICAS,
+                    "no replica within reach serves this keyspace yet");
+
+    public static final RingReply.Refused EXPIRED =
+            new RingReply.Refused(
+                    RingReply.Reason.TOO_FEW_REPLICAS,
+                    "the write may have waited at this member until its time was over");
+    public static final RingReply.Refused DISK_STALLED =
+            new RingReply.Refused(RingReply.Reason.TOO_FEW_REPLICAS, "the replica's disk hangs");
+
+    private RingRefusals() {}
+
+    public static RingReply.Refused tooFew(int available, int needed) {
+        return new RingReply.Refused(
+                RingReply.Reason.TOO_FEW_REPLICAS,
+                "too few replicas: " + needed + " needed, " + available + " within reach");
+    }
+
+    public static RingReply.Refused invalid(String why) {
+        return new RingReply.Refused(RingReply.Reason.INVALID, why);
+    }
+}

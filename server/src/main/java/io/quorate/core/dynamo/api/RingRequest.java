@@ -1,0 +1,105 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingSettings;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** A client's request. The caller checks the sizes of keys and values, and the machine the rest. */
+public sealed interface RingRequest {
+    /** The longest time that a request waits for the writes that its session requires. */
+    long SESSION_WAIT_NANOS = 500_000_000;
+
+    Options options();
+
+    /**
+     * @param quorum R of a read or W of a write; if empty, that of the keyspace
+     * @param timeoutNanos 0 for the default of 1 s; more than 5 s count as 5 s
+     * @param sessionWaitNanos how long replicas that are behind the session may take to catch up;
+     *     more than 500 ms count as 500 ms
+     */
+    record Options(
+            OptionalInt quorum, long timeoutNanos, RingSession session, long sessionWaitNanos) {
+
+        /** With the longest wait for the session. */
+        public Options(OptionalInt quorum, long timeoutNanos, RingSession session) {
+            this(quorum, timeoutNanos, session, SESSION_WAIT_NANOS);
+        }
+    }
+
+    /** Whether a read waits for its read repair. */
+    enum RepairMode {
+        /** If R is a majority: once every later read of R replicas must find what it shows. */
+        CONFIRMED,
+        /** As soon as R replicas have answered. */
+        BACKGROUND
+    }
+
+    /** What counts toward W. */
+    enum QuorumMode {
+        REPLICAS,
+        /** Hints too: a sloppy quorum (Dynamo, section 4.6). */
+        SLOPPY
+    }
+
+    /**
+     * A put or a delete.
+     *
+     * @param value empty for a delete
+     * @param context from an earlier reply for this key, or no bytes. Without one, a put adds a
+     *     sibling, and a delete removes what its {@link #read} finds
+     * @param r how many replicas that read asks; if empty, the lesser of the keyspace's R and W
+     */
+    record Write(
+            Bytes key,
+            Optional<Bytes> value,
+            Bytes context,
+            QuorumMode quorumMode,
+            Options options,
+            OptionalInt r)
+            implements RingRequest {
+
+        /** One that names no R. */
+        public Write(
+                Bytes key,
+                Optional<Bytes> value,
+                Bytes context,
+                QuorumMode quorumMode,
+                Options options) {
+            this(key, value, context, quorumMode, options, OptionalInt.empty());
+        }
+
+        /** The read that finds a context for a delete that has none. */
+        public Get read(RingSettings settings) {
+            RingSession own = options.session();
+            var session =
+                    new RingSession(
+                            own.requiredForRead().with(own.requiredForWrite()),
+                            DotSet.NONE,
+                            EnumSet.of(RingSession.Guarantee.MONOTONIC_READS));
+            int w = quorumMode == QuorumMode.SLOPPY ? 1 : options.quorum().orElse(settings.w());
+            var quorum = OptionalInt.of(r.orElse(Math.clamp(w, 1, settings.r())));
+            return new Get(
+                    key,
+                    RepairMode.BACKGROUND,
+                    new Options(
+                            quorum, options.timeoutNanos(), session, options.sessionWaitNanos()));
+        }
+    }
+
+    /** Its reply has exactly one item, which has no values if the key is absent. */
+    record Get(Bytes key, RepairMode repair, Options options) implements RingRequest {}
+
+    /**
+     * One page of keys, ascending. It may have fewer than the limit, even none, and not be the
+     * last.
+     *
+     * @param to exclusive; no bytes for no end
+     * @param limit the most keys; 0 for as many as a page holds
+     */
+    record Range(Bytes from, Bytes to, int limit, RepairMode repair, Options options)
+            implements RingRequest {}
+}

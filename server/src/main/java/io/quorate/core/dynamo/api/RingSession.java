@@ -1,0 +1,53 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.causal.DotSet;
+
+import java.util.Collections;
+import java.util.Set;
+
+/**
+ * What a session has seen of one keyspace, and what it asks for (Terry and others, "Session
+ * Guarantees for Weakly Consistent Replicated Data", 1994, section 5). Two states of a session join
+ * by the unions of their sets.
+ */
+public record RingSession(DotSet read, DotSet written, Set<Guarantee> guarantees) {
+
+    /** That of a request outside of any session. */
+    public static final RingSession NONE =
+            new RingSession(DotSet.NONE, DotSet.NONE, Collections.emptySet());
+
+    public enum Guarantee {
+        READ_YOUR_WRITES,
+        MONOTONIC_READS,
+        MONOTONIC_WRITES,
+        WRITES_FOLLOW_READS
+    }
+
+    /** What the replicas that answer a read must have between them. */
+    public DotSet requiredForRead() {
+        return ifGuaranteed(Guarantee.READ_YOUR_WRITES, written)
+                .with(ifGuaranteed(Guarantee.MONOTONIC_READS, read));
+    }
+
+    /** What the coordinator of a write must have. */
+    public DotSet requiredForWrite() {
+        return ifGuaranteed(Guarantee.MONOTONIC_WRITES, written)
+                .with(ifGuaranteed(Guarantee.WRITES_FOLLOW_READS, read));
+    }
+
+    private DotSet ifGuaranteed(Guarantee guarantee, DotSet floor) {
+        return guarantees.contains(guarantee) ? floor : DotSet.NONE;
+    }
+
+    public RingSession withRead(DotSet more) {
+        return new RingSession(read.with(more), written, guarantees);
+    }
+
+    public RingSession withWritten(DotSet more) {
+        return new RingSession(read, written.with(more), guarantees);
+    }
+
+    int bytes() {
+        return read.bytes() + written.bytes();
+    }
+}

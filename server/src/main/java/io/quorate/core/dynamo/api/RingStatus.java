@@ -1,0 +1,86 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What one member knows of a ring. Immutable.
+ *
+ * @param keys the keys with a value on this member
+ * @param conflicts those of them with more than one value
+ * @param bytes of those keys and their values
+ * @param changes the writes that it lists because a replica may lack them
+ * @param changesBytes about the size of that list
+ * @param peers the other holders, if this member is one
+ * @param counts of every kind, since this process started
+ */
+public record RingStatus(
+        Ring ring,
+        ReplicaCondition condition,
+        long keys,
+        long conflicts,
+        long bytes,
+        long changes,
+        long changesBytes,
+        long hints,
+        long hintBytes,
+        List<Peer> peers,
+        Map<Count, Long> counts) {
+
+    /** The status of a member with this metadata. Kinds that were not counted are 0. */
+    public static RingStatus of(
+            RingMetadata metadata,
+            ReplicaCondition condition,
+            List<Peer> peers,
+            Map<Count, Long> counted) {
+        Map<Count, Long> counts = new EnumMap<>(Count.class);
+        for (Count kind : Count.values()) counts.put(kind, counted.getOrDefault(kind, 0L));
+        RowTotals totals = metadata.totals();
+        RingMetadata.RepairBacklog backlog = metadata.backlog();
+        return new RingStatus(
+                metadata.ring(),
+                condition,
+                totals.keys(),
+                totals.conflicts(),
+                totals.bytes(),
+                metadata.clock().listed().size(),
+                backlog.changesBytes(),
+                backlog.hints(),
+                backlog.hintBytes(),
+                peers,
+                Collections.unmodifiableMap(counts));
+    }
+
+    /**
+     * @param condition as it last reported; empty if it has not
+     * @param lacks how many of the listed writes it has not reported
+     * @param isAhead whether it has reported writes that this member has yet to fetch
+     */
+    public record Peer(
+            NodeId node, Optional<ReplicaCondition> condition, long lacks, boolean isAhead) {}
+
+    public enum Count {
+        /** Rows that reads sent to stale replicas. */
+        READ_REPAIRS,
+        /** Rows that anti-entropy changed here. */
+        ROWS_PULLED,
+        /** Completed full syncs over all rows of another holder. */
+        WALKS,
+        HINTS_KEPT,
+        HINTS_DELIVERED,
+        /** Hints that expired or found no space. */
+        HINTS_DROPPED,
+        /** Completed checks of all rows. */
+        SCRUBS,
+        /** Times that this member found that it had lost writes or rows. */
+        LOSSES,
+        /** Merges that were put off because the row would not fit into a message. */
+        ROWS_TOO_LARGE
+    }
+}

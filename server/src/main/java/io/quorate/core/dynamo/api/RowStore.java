@@ -1,0 +1,70 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The port through which the machine reads its durable rows, changes and hints. No method returns
+ * more than a page. A row that cannot be read is never reported as absent, which would mean
+ * deleted.
+ */
+public interface RowStore {
+
+    /** A stored row is corrupt: it fails its checksum. */
+    final class CorruptRowException extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final transient Bytes key;
+
+        public CorruptRowException(Bytes key) {
+            super("the row of the key " + key + " fails its checksum");
+            this.key = key;
+        }
+
+        public Bytes key() {
+            return key;
+        }
+    }
+
+    /**
+     * A row as it is stored, or {@link Row#NONE}.
+     *
+     * @throws CorruptRowException if the row is corrupt
+     */
+    Row row(Bytes key);
+
+    /**
+     * The first rows of a span, as a page with this clock.
+     *
+     * @throws CorruptRowException if one of them is corrupt
+     */
+    RowPage page(ScanRange span, DotSet seen);
+
+    /** The keys of the first of some listed dots. */
+    SortedMap<Dot, Bytes> changes(DotSet listed);
+
+    /**
+     * The first keys, from this one on, whose rows have {@linkplain Row#hasTombstone tombstones}.
+     */
+    List<Bytes> tombstones(Bytes from);
+
+    /** The size of all rows read so far. Small requests can meet large rows. */
+    long bytesRead();
+
+    /** Whether a disk that is full still has space for deletes. */
+    default boolean hasSpaceForDeletes() {
+        return true;
+    }
+
+    Optional<Hint> hint(Hint.Id id);
+
+    /** The first hints for a seat. */
+    List<Hint> hints(int seat, int countMax);
+}

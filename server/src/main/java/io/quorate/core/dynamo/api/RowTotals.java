@@ -1,0 +1,57 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+
+import java.util.List;
+
+/**
+ * Sums over rows, which each change of a row keeps current.
+ *
+ * @param keys the rows with a value
+ * @param conflicts the rows with several
+ * @param bytes of those keys and values
+ * @param tombstones the rows that a sweep has yet to clear
+ * @param digest of the values' dots. Contexts and deletes do not count, because replicas drop them
+ *     at different times
+ */
+public record RowTotals(long keys, long conflicts, long bytes, long tombstones, long digest) {
+
+    public static final RowTotals NONE = new RowTotals(0, 0, 0, 0, 0);
+
+    public static RowTotals of(Bytes key, Row row) {
+        List<Sibling> values = row.values();
+        int tombstones = row.hasTombstone() ? 1 : 0;
+        if (values.isEmpty()) return new RowTotals(0, 0, 0, tombstones, 0);
+        long bytes = key.size();
+        long digest = 0;
+        for (Sibling value : values) {
+            bytes += value.value().orElseThrow().size();
+            digest += mix(value.dot().number());
+        }
+        return new RowTotals(1, values.size() > 1 ? 1 : 0, bytes, tombstones, digest);
+    }
+
+    /** The finalizer of SplitMix64. */
+    private static long mix(long number) {
+        long mixed = (number ^ number >>> 30) * 0xBF58476D1CE4E5B9L;
+        mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;
+        return mixed ^ mixed >>> 31;
+    }
+
+    public RowTotals plus(RowTotals more) {
+        return new RowTotals(
+                keys + more.keys,
+                conflicts + more.conflicts,
+                bytes + more.bytes,
+                tombstones + more.tombstones,
+                digest + more.digest);
+    }
+
+    public RowTotals minus(RowTotals less) {
+        return plus(
+                new RowTotals(
+                        -less.keys, -less.conflicts, -less.bytes, -less.tombstones, -less.digest));
+    }
+}

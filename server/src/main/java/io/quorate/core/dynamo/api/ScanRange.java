@@ -1,0 +1,40 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The first keys between two bounds.
+ *
+ * @param to exclusive; no bytes for no end
+ * @param rowsMax how many rows with a value are wanted
+ */
+public record ScanRange(Bytes from, Bytes to, int rowsMax) {
+
+    public ScanRange {
+        if (rowsMax < 1) throw new IllegalArgumentException("a span of " + rowsMax + " rows");
+    }
+
+    public static ScanRange of(Bytes key) {
+        return new ScanRange(key, after(key), 1);
+    }
+
+    public static ScanRange between(Bytes from, Optional<Bytes> to) {
+        return new ScanRange(from, to.orElse(Bytes.EMPTY), Integer.MAX_VALUE);
+    }
+
+    /** The least key that is greater. */
+    public static Bytes after(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
+    }
+
+    public boolean isOneKey() {
+        return to.size() == from.size() + 1 && to.startsWith(from) && to.at(from.size()) == 0;
+    }
+
+    public boolean contains(Bytes key) {
+        return key.compareTo(from) >= 0 && (to.isEmpty() || key.compareTo(to) < 0);
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.core.engine;
+
+import io.quorate.core.NodeId;
+
+import java.util.Optional;
+
+/**
+ * A live view of an engine's role, term and indexes, which its driver reads at every step. Reading
+ * it costs nothing, but only the engine's own thread may do so. Other threads use {@link
+ * EngineStatus}, which is a copy.
+ */
+public interface EngineView {
+
+    /** The engine's role. */
+    EngineStatus.Role role();
+
+    /** Its term or ballot round. */
+    long round();
+
+    /** The leader that the engine knows, which may be the engine's own node. */
+    Optional<NodeId> leader();
+
+    /** The highest index that it knows to be committed. */
+    long commitIndex();
+
+    /** The index of its last entry, committed or not. */
+    long lastIndex();
+
+    /** The membership in force. The same object is returned until the members change. */
+    Members members();
+
+    /** Whether the engine considers its own node the leader. */
+    default boolean leads() {
+        return role() == EngineStatus.Role.LEADER;
+    }
+}

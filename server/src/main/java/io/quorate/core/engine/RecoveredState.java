@@ -1,0 +1,81 @@
+package io.quorate.core.engine;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The durable data with which a restarted engine begins.
+ *
+ * @param hardState the last durable hard state
+ * @param base the last entry that the state machine has durably applied, which is committed
+ * @param members the membership at the base: the last one that the state machine has applied, or
+ *     the group's first one; empty for a node that waits to be added
+ * @param skipped the entries between the base and the tail, if the journal holds too many to load;
+ *     nothing if they are not known to follow the base
+ * @param tail every later entry in the journal, ascending; contiguous for Raft
+ * @param tailFollows whether the journal shows that the tail follows the base. It does not if a
+ *     snapshot replaced the state machine and the journal ends before the base, or holds another
+ *     entry there. For Raft such a tail conflicts with the committed log (section 7)
+ * @param hole the gap in the journal that the engine has not repaired yet, if there is one. The
+ *     tail then ends before the gap, as after a crash there
+ * @param acceptedRounds which entries are known to be committed, and in which rounds the others
+ *     were accepted
+ */
+public record RecoveredState(
+        HardState hardState,
+        LogId base,
+        Members members,
+        SkippedEntries skipped,
+        List<Entry> tail,
+        boolean tailFollows,
+        Optional<JournalHole> hole,
+        AcceptedRounds acceptedRounds) {
+
+    /** A node that starts for the first time. */
+    public static final RecoveredState NOTHING =
+            new RecoveredState(HardState.NONE, LogId.NONE, List.of());
+
+    /**
+     * The data of a journal that no snapshot has overtaken. {@link #withMembers} adds the members.
+     */
+    public RecoveredState(HardState hardState, LogId base, List<Entry> tail) {
+        this(hardState, base, tail, true);
+    }
+
+    /** The data of a journal that a snapshot may have overtaken. */
+    public RecoveredState(HardState hardState, LogId base, List<Entry> tail, boolean tailFollows) {
+        this(
+                hardState,
+                base,
+                Members.NONE,
+                SkippedEntries.NOTHING,
+                tail,
+                tailFollows,
+                Optional.empty(),
+                AcceptedRounds.NONE);
+    }
+
+    /** The same with these members at the base. */
+    public RecoveredState withMembers(Members atBase) {
+        return new RecoveredState(
+                hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);
+    }
+
+    /** The same with this hole in the journal, or with none. */
+    public RecoveredState withHole(Optional<JournalHole> lost) {
+        return new RecoveredState(
+                hardState, base, members, skipped, tail, tailFollows, lost, acceptedRounds);
+    }
+
+    /** The same with skipped entries between the base and the tail. */
+    public RecoveredState withSkipped(SkippedEntries more) {
+        return new RecoveredState(
+                hardState, base, members, more, tail, tailFollows, hole, acceptedRounds);
+    }
+
+    /** The same with what the journal knows about its entries. */
+    public RecoveredState with(AcceptedRounds known) {
+        return new RecoveredState(
+                hardState, base, members, skipped, tail, tailFollows, hole, known);
+    }
+}

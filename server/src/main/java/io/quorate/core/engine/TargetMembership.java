@@ -1,0 +1,91 @@
+package io.quorate.core.engine;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member.Suffrage;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The membership that a change should reach, without the steps that lead to it.
+ *
+ * @param voters the voters, with their addresses
+ * @param learners the learners, with their addresses
+ * @param writeQuorum as in {@link Members}
+ */
+public record TargetMembership(
+        SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
+
+    public TargetMembership {
+        voters = Collections.unmodifiableSortedMap(new TreeMap<>(voters));
+        learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
+    }
+
+    /** A target whose voters write to a majority. */
+    public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
+        this(voters, learners, Members.MAJORITY);
+    }
+
+    /** The ids of all voters and learners. */
+    public SortedSet<NodeId> ids() {
+        var ids = new TreeSet<>(voters.keySet());
+        ids.addAll(learners.keySet());
+        return ids;
+    }
+
+    Optional<String> addressOf(NodeId id) {
+        String address = voters.get(id);
+        return Optional.ofNullable(address == null ? learners.get(id) : address);
+    }
+
+    Suffrage suffrageOf(NodeId id) {
+        if (voters.containsKey(id)) return Suffrage.VOTER;
+        return learners.containsKey(id) ? Suffrage.LEARNER : Suffrage.GONE;
+    }
+
+    /**
+     * Why a membership cannot change to this target; empty if it can. Ignores which members are up.
+     */
+    public Optional<Refusal> whyNotFrom(Members members) {
+        if (voters.isEmpty()) return invalid(Problem.NO_VOTER_LEFT, Optional.empty());
+        var together = new TreeSet<>(members.ids());
+        together.addAll(ids());
+        if (together.size() > Members.MEMBERS_MAX) {
+            return invalid(Problem.TOO_MANY_MEMBERS, Optional.empty());
+        }
+        if (writeQuorum != members.writeQuorum() && !hasValidWriteQuorum()) {
+            return invalid(Problem.BAD_WRITE_QUORUM, Optional.empty());
+        }
+        var taken = new TreeSet<String>();
+        for (NodeId id : ids()) {
+            String address = addressOf(id).orElseThrow();
+            if (voters.containsKey(id) && learners.containsKey(id)) {
+                return invalid(Problem.VOTER_AND_LEARNER, Optional.of(id));
+            }
+            if (members.isRemoved(id)) return invalid(Problem.ID_WAS_REMOVED, Optional.of(id));
+            if (!Member.isAddress(address)) return invalid(Problem.BAD_ADDRESS, Optional.of(id));
+            if (!address.isEmpty() && !taken.add(address)) {
+                return invalid(Problem.ADDRESS_IS_TAKEN, Optional.of(id));
+            }
+        }
+        return equals(members.target())
+                ? invalid(Problem.CHANGES_NOTHING, Optional.empty())
+                : Optional.empty();
+    }
+
+    /** With a write quorum of one, no election could follow the loss of any voter. */
+    private boolean hasValidWriteQuorum() {
+        return writeQuorum == Members.MAJORITY
+                || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);
+    }
+
+    private static Optional<Refusal> invalid(Problem problem, Optional<NodeId> node) {
+        return Optional.of(new InvalidChange(problem, node));
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+import io.quorate.core.paxos.message.PaxosMessage.Prepare;
+import io.quorate.core.paxos.message.PaxosMessage.Promise;
+import io.quorate.core.paxos.message.PaxosMessage.Refused;
+import io.quorate.core.paxos.slot.SlotWindow;
+import io.quorate.core.paxos.slot.VoteRun;
+import io.quorate.core.paxos.synod.Ballot;
+import io.quorate.core.paxos.synod.Synod;
+
+import java.util.List;
+
+/** Handles the Poll, Prepare and Accept messages of other proposers. */
+record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
+
+    /** The largest chunk of a promise. */
+    private static final int CHUNK_BYTES_MAX = 64 << 10;
+
+    void receive(NodeId from, Poll poll) {
+        proposer.polledBy(from);
+        boolean isWilling = !roles.repair().isUnderWay() && !isStickyAgainst(from);
+        roles.context()
+                .send(
+                        from,
+                        new PollReply(
+                                poll.attempt(),
+                                isWilling,
+                                promised().round(),
+                                roles.learner().learned()));
+    }
+
+    /** Phase 1b. */
+    void receive(NodeId from, Prepare prepare) {
+        var ballot = new Ballot(prepare.round(), from);
+        if (!Synod.mayPromise(promised(), ballot)) {
+            refuse(from, ballot);
+            return;
+        }
+        if (roles.repair().isUnderWay()) return;
+        // A leadership transfer ends the lease of its own ballot, and not that of a later one.
+        boolean isTransferee =
+                prepare.transferRound() > 0 && prepare.transferRound() >= promised().round();
+        if (!ballot.equals(promised()) && !isTransferee && isStickyAgainst(from)) return;
+        join(ballot);
+        roles.storage().sendOnceDurable(from, promiseChunk(prepare));
+    }
+
+    /** Phase 2b. To accept in a ballot is to promise it too. */
+    void receive(NodeId from, Accept accept) {
+        var ballot = new Ballot(accept.round(), from);
+        if (!Synod.mayAccept(promised(), ballot)) {
+            refuse(from, ballot);
+            return;
+        }
+        join(ballot);
+        proposer.transfer.leaderKnown(from);
+        follower.receive(from, accept);
+    }
+
+    private void join(Ballot ballot) {
+        proposer.abandonBallot("another node has a higher ballot");
+        if (!ballot.equals(promised())) follower.clearLeader();
+        roles.acceptor().promise(ballot);
+    }
+
+    private Promise promiseChunk(Prepare prepare) {
+        SlotWindow open = roles.acceptor().open;
+        int bytesMax =
+                Math.clamp(
+                        roles.context().bounds.messageBytesMax(), VoteRun.BYTES, CHUNK_BYTES_MAX);
+        List<VoteRun> runs = open.runs(prepare.from(), bytesMax / VoteRun.BYTES);
+        boolean hasMore = !runs.isEmpty() && runs.getLast().slots().last() < open.last();
+        return new Promise(
+                prepare.round(), prepare.from(), roles.learner().learned(), runs, hasMore);
+    }
+
+    private boolean isStickyAgainst(NodeId other) {
+        return proposer.isInPhase2() || roles.stickiness().ignores(other);
+    }
+
+    private void refuse(NodeId to, Ballot ballot) {
+        roles.context().send(to, new Refused(ballot.round(), promised().round()));
+    }
+
+    private Ballot promised() {
+        return roles.acceptor().promised();
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.paxos.message.PaxosMessage.Values;
+import io.quorate.core.paxos.message.PaxosMessage.Want;
+import io.quorate.core.paxos.slot.SlotRange;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Catch-up of a lagging node: requests chosen values in chunks from a node that has learned more. A
+ * chosen value is the same everywhere, so this needs no ballot, and any node may be the source.
+ *
+ * <p>On a slow link a chunk takes long, and the source's other messages wait behind it. So silence
+ * is no reason to ask again. A request is repeated only if another message from the source arrives
+ * after the chunk was due.
+ */
+final class CatchUpClient {
+
+    private record Source(NodeId id, long learned, long heardAtNanos) {}
+
+    /**
+     * @param sinceNanos when the chunk was first requested, unless that request was lost
+     * @param dueNanos whatever comes from the source after this time has overtaken the chunk
+     */
+    private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
+
+    /** Lost requests make the wait grow up to so many heartbeats. */
+    private static final int BACKOFF_HEARTBEATS_MAX = 16;
+
+    /** The longest wait for a chunk, however slow the last one was. */
+    private static final long WAIT_NANOS_MAX = 10_000_000_000L;
+
+    private final Roles roles;
+    private final PaxosContext context;
+    private final Learner learner;
+    private Optional<Source> source = Optional.empty();
+    private Optional<Request> request = Optional.empty();
+
+    /** How long a chunk may take: twice as long as the last one. */
+    private long waitNanos;
+
+    CatchUpClient(Roles roles) {
+        this.roles = roles;
+        context = roles.context();
+        learner = roles.learner();
+    }
+
+    /** A node has reported how far it has learned. A source that is still of use stays. */
+    void learnedReported(NodeId node, long learned) {
+        if (isSource(node) || (learned > learner.learned() && !hasSource()))
+            source = Optional.of(new Source(node, learned, context.nowNanos()));
+    }
+
+    /** What was in flight from this node is lost. */
+    void connectionClosed(NodeId node) {
+        if (!isSource(node)) return;
+        source = Optional.empty();
+        request = Optional.empty();
+    }
+
+    private boolean isSource(NodeId node) {
+        return source.isPresent() && source.get().id().equals(node);
+    }
+
+    private boolean isBehindSource() {
+        return source.isPresent() && source.get().learned() > learner.learned();
+    }
+
+    private boolean hasSource() {
+        long silenceNanosMax = Math.max(context.config.timeoutNanos(), waitNanos);
+        return isBehindSource() && !context.isDue(source.get().heardAtNanos() + silenceNanosMax);
+    }
+
+    /** A chunk with new values has arrived. */
+    void chunkReceived() {
+        request.ifPresent(
+                it ->
+                        waitNanos =
+                                Math.min(
+                                        2 * (context.nowNanos() - it.sinceNanos()),
+                                        WAIT_NANOS_MAX));
+    }
+
+    /** The chosen values in a response that continue what this node has learned. */
+    List<Entry> newValues(Values response) {
+        long next = learner.learned() + 1;
+        if (response.values().isEmpty() || response.values().getFirst().index() > next)
+            return List.of();
+        return response.values().stream()
+                .filter(value -> value.index() >= next && value.index() <= response.learned())
+                .toList();
+    }
+
+    /**
+     * @param lastLacking the slot after which the node expects to hold the chosen values already
+     */
+    void turnEnds(LongSupplier lastLacking) {
+        long next = learner.learned() + 1;
+        if (request.isPresent() && request.get().first() != next) request = Optional.empty();
+        if (!isBehindSource()) waitNanos = 0;
+        if (!isDue()) return;
+        NodeId to = source.orElseThrow().id();
+        long heartbeat = context.config.heartbeatNanos();
+        long sinceNanos = context.nowNanos();
+        if (request.isEmpty()) waitNanos = Math.max(waitNanos, heartbeat);
+        else if (!request.get().to().equals(to)) sinceNanos = request.get().sinceNanos();
+        else
+            waitNanos =
+                    Math.max(
+                            waitNanos, Math.min(2 * waitNanos, BACKOFF_HEARTBEATS_MAX * heartbeat));
+        request = Optional.of(new Request(to, next, sinceNanos, context.nowNanos() + waitNanos));
+        long last = Math.clamp(lastLacking.getAsLong(), next, source.get().learned());
+        context.send(to, new Want(new SlotRange(next, last)));
+    }
+
+    void arm(Alarm alarm) {
+        if (isDue()) alarm.atOnce();
+    }
+
+    private boolean isDue() {
+        if (!hasSource() || roles.isCongested()) return false;
+        return request.isEmpty()
+                || !isSource(request.get().to())
+                || source.get().heardAtNanos() - request.get().dueNanos() >= 0;
+    }
+}

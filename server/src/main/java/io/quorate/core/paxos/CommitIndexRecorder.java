@@ -1,0 +1,77 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.JournalRecord;
+
+import java.util.ArrayDeque;
+
+/**
+ * Keeps the commit index on the disk: a mark of how far this node has learned. Without it, a
+ * restarted node would have to ask the voters of old memberships, who may be gone. The mark travels
+ * with other records, and gets a write of its own only after a membership or in a quiet time.
+ */
+final class CommitIndexRecorder {
+
+    private record Mark(long slot, long ticket) {}
+
+    private final PaxosContext context;
+    private final StableStorage storage;
+    private final Learner learner;
+    private final ArrayDeque<Mark> writing = new ArrayDeque<>();
+    private long recorded;
+    private long durable;
+    private long dueNanos;
+
+    CommitIndexRecorder(PaxosContext context, StableStorage storage, Learner learner) {
+        this.context = context;
+        this.storage = storage;
+        this.learner = learner;
+        durable = learner.learned();
+    }
+
+    /** The first mark also tells the journal that this group's entries may have gaps. */
+    void start() {
+        record();
+    }
+
+    /** The mark once all that was recorded so far is durable. */
+    long recorded() {
+        return recorded;
+    }
+
+    /** The mark that a crash would leave. */
+    long durable() {
+        return durable;
+    }
+
+    void persisted() {
+        while (!writing.isEmpty() && storage.isDurable(writing.peek().ticket()))
+            durable = writing.remove().slot();
+    }
+
+    void record() {
+        recorded = learner.learned();
+        postpone();
+        writing.add(new Mark(recorded, storage.record(new JournalRecord.Learned(recorded))));
+    }
+
+    private void postpone() {
+        dueNanos =
+                context.nowNanos()
+                        + Math.min(context.config.timeoutNanos(), Engine.COMMIT_RECORD_NANOS_MAX);
+    }
+
+    void turnEnds() {
+        if (recorded == learner.learned()) {
+            postpone();
+            return;
+        }
+        boolean isUrgent = learner.configuration().slot() > recorded;
+        if (isUrgent || storage.isWritingThisTurn() || context.isDue(dueNanos)) record();
+    }
+
+    void arm(Alarm alarm) {
+        if (recorded < learner.learned()) alarm.at(dueNanos);
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.SlotRangeSet;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An acceptor's part in phase 2 of another node's ballot. It takes values in any order, learns from
+ * the leader which are chosen, and acknowledges all messages of a turn at once.
+ */
+final class Follower {
+
+    /** A node that lags may wait long for a snapshot, so its window is divided by this. */
+    private static final int LAGGING_DIVISOR = 16;
+
+    final FollowerReads reads;
+    private final Roles roles;
+    private final PaxosContext context;
+    private final Acceptor acceptor;
+    private final Learner learner;
+    private Optional<NodeId> leader = Optional.empty();
+
+    // What is known of the last ballot whose values have come.
+    private long round;
+    private SlotRangeSet accepted = new SlotRangeSet();
+
+    private long chosen;
+    private long opening;
+    private long readRound;
+    private long ackedReadRound;
+    private boolean isResponseDue;
+
+    Follower(Roles roles, long firstContext) {
+        this.roles = roles;
+        context = roles.context();
+        acceptor = roles.acceptor();
+        learner = roles.learner();
+        reads = new FollowerReads(context, firstContext);
+    }
+
+    Optional<NodeId> leader() {
+        return leader;
+    }
+
+    /** The end of the last gap among the leader's chosen slots, so that one request closes all. */
+    long lastLacking() {
+        return lags() ? accepted.lastMissing(chosen) : Long.MAX_VALUE;
+    }
+
+    private boolean lags() {
+        return learner.learned() < chosen;
+    }
+
+    void clearLeader() {
+        leader = Optional.empty();
+        isResponseDue = false;
+        roles.stickiness().leaderIsGone();
+        reads.failAll();
+    }
+
+    /** Phase 2b, for a message of the promised ballot. */
+    void receive(NodeId from, Accept message) {
+        if (message.round() != round) begin(message);
+        leader = Optional.of(from);
+        roles.stickiness().heardFrom(from);
+        isResponseDue = true;
+        readRound = Math.max(readRound, message.readRound());
+        chosen = Math.max(chosen, message.learned());
+        learn();
+        if (!message.values().isEmpty()) accept(message.values());
+        learner.durableOnAll(message.durableOnAll());
+    }
+
+    private void begin(Accept first) {
+        round = first.round();
+        accepted = new SlotRangeSet();
+
+        chosen = 0;
+        opening = first.opening();
+        readRound = 0;
+        ackedReadRound = 0;
+        if (opening > 0) acceptor.dropStaleVotes(opening);
+    }
+
+    private void accept(List<Entry> values) {
+        SlotRange offered = SlotRange.of(values);
+        var open = new SlotRange(Math.max(offered.first(), learner.learned() + 1), offered.last());
+        if (open.first() > open.last() || !hasCapacityFor(open)) return;
+        acceptor.accept(values.subList((int) (open.first() - offered.first()), values.size()));
+        accepted.add(open.first(), open.last());
+    }
+
+    /**
+     * The next slot is accepted even if the window is full, because only it can empty the window.
+     */
+    private boolean hasCapacityFor(SlotRange slots) {
+        if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)
+            return false;
+        long capacity =
+                context.withinShare(context.bounds.backlogBytesMax())
+                        / (lags() ? LAGGING_DIVISOR : 1);
+        return slots.first() == learner.learned() + 1 || acceptor.open.bytes() < capacity;
+    }
+
+    /** Learns what the leader has called chosen, as far as this node has the leader's values. */
+    void learn() {
+        learner.learnAccepted(round, chosen);
+        accepted.removeThrough(learner.learned());
+        if (opening > 0 && learner.learned() >= opening)
+            roles.repair().learnedThrough(new LogId(round, opening));
+    }
+
+    /** A read round asks nothing of the disk, so its echo does not wait behind the votes. */
+    void respond() {
+        if (!isResponseDue) return;
+        isResponseDue = false;
+        StableStorage storage = roles.storage();
+        boolean isWriting = !storage.isDurable(storage.ticket());
+        if (isWriting && readRound > ackedReadRound && acceptor.isPromiseDurable()) {
+            context.send(
+                    leader.orElseThrow(),
+                    acceptedMessage(List.of(), roles.commitRecorder().durable()));
+        }
+        ackedReadRound = readRound;
+        Accepted votes =
+                acceptedMessage(
+                        accepted.lowest(Accepted.RANGES_MAX), roles.commitRecorder().recorded());
+        storage.sendOnceDurable(leader.orElseThrow(), votes);
+    }
+
+    private Accepted acceptedMessage(List<SlotRange> slots, long durableLearned) {
+        return new Accepted(
+                round,
+                slots,
+                learner.learned(),
+                durableLearned,
+                readRound,
+                context.config.leaseNanos());
+    }
+}

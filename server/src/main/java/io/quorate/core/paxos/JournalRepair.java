@@ -1,0 +1,64 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.JournalHole;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.RecoveredState;
+
+import java.util.Optional;
+
+/**
+ * The repair of an acceptor whose journal lost records to corruption. The acceptor may have lost
+ * votes, so it responds to no prepare. It accepts only in ballots above the hole's round, in which
+ * it cannot have promised anything.
+ *
+ * <p>The leader of such a ballot ran phase 1 without this node, so every choice that rests on a
+ * lost vote lies below its opening. The node is repaired once it has learned all slots up to there.
+ * To accept a later slot is not enough, because that says nothing of the slots before it.
+ */
+final class JournalRepair {
+
+    private final PaxosContext context;
+    private final StableStorage storage;
+    private final CommitIndexRecorder commitRecorder;
+    private Optional<JournalHole> hole;
+    private LogId reached;
+
+    /** The write that ends the repair; 0 until it is made. */
+    private long ticket;
+
+    JournalRepair(
+            PaxosContext context,
+            StableStorage storage,
+            CommitIndexRecorder commitRecorder,
+            RecoveredState recovered) {
+        this.context = context;
+        this.storage = storage;
+        this.commitRecorder = commitRecorder;
+        hole = recovered.hole();
+        reached = recovered.tail().isEmpty() ? recovered.base() : recovered.tail().getLast().id();
+    }
+
+    void start() {
+        hole.ifPresent(lost -> context.note(new Event.HoleFound(lost.round(), reached)));
+    }
+
+    boolean isUnderWay() {
+        return hole.isPresent();
+    }
+
+    /** The node has learned all slots up to the opening of the leader that it follows. */
+    void learnedThrough(LogId opening) {
+        if (hole.isEmpty() || ticket != 0) return;
+        reached = opening;
+        commitRecorder.record();
+        ticket = storage.record(new JournalRecord.Repaired());
+    }
+
+    void persisted() {
+        if (hole.isEmpty() || ticket == 0 || !storage.isDurable(ticket)) return;
+        hole = Optional.empty();
+        context.note(new Event.Repaired(reached));
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+
+/**
+ * A leader's lease (the master lease of "Paxos Made Live"). While enough acceptors have promised to
+ * ignore other proposers, reads need no messages. The leader counts each promise from before it
+ * asked for it, less the drift that two clocks may have.
+ */
+final class LeaderLease {
+
+    /** Responses to older read rounds than the last so many extend no lease. */
+    private static final int ROUNDS_MAX = 64;
+
+    private final PaxosContext context;
+    private final ProgressTracker peers;
+    private final long[] beganAtNanos = new long[ROUNDS_MAX];
+    private long lastRound;
+    private boolean isOn;
+
+    LeaderLease(PaxosContext context, ProgressTracker peers) {
+        this.context = context;
+        this.peers = peers;
+        isOn = context.config.leaseNanos() > 0;
+    }
+
+    /** A transferee may begin its ballot at any later time, and acceptors do not ignore it. */
+    void disable() {
+        isOn = false;
+    }
+
+    boolean needsRound() {
+        return isOn
+                && (lastRound == 0
+                        || context.isDue(context.heartbeatAfter(beganAtNanos[indexOf(lastRound)])));
+    }
+
+    void roundBegins(long round) {
+        lastRound = round;
+        beganAtNanos[indexOf(round)] = context.nowNanos();
+    }
+
+    void acknowledged(Progress peer, Accepted response) {
+        long round = response.readRound();
+        if (round <= Math.max(0, lastRound - ROUNDS_MAX) || round > lastRound) return;
+        long granted = Math.clamp(response.leaseNanos(), 0, context.config.leaseNanos());
+        long counted =
+                granted * (100 - PaxosConfig.DRIFT_PERCENT) / (100 + PaxosConfig.DRIFT_PERCENT);
+        peer.grantsLeaseUntil(beganAtNanos[indexOf(round)] + counted);
+    }
+
+    /** It is counted anew each time, by the members of that moment. */
+    boolean isHeld() {
+        return isOn && peers.blockElections(Progress::grantsLease);
+    }
+
+    private static int indexOf(long round) {
+        return (int) (round % ROUNDS_MAX);
+    }
+}

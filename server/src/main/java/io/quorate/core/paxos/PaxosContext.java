@@ -1,0 +1,96 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.paxos.message.PaxosMessage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** What all roles of one node share: its id, its settings, its clock, and the buffer of effects. */
+final class PaxosContext {
+
+    final NodeId self;
+    final PaxosConfig config;
+    final PaxosConfig.Bounds bounds;
+    final LogMemory memory;
+
+    /** The nodes that should not lead, as the driver says. */
+    SortedSet<NodeId> unhealthy = new TreeSet<>();
+
+    private List<Effect> effects = new ArrayList<>();
+    private long nowNanos;
+    private long lastFetch;
+
+    PaxosContext(NodeId self, PaxosConfig config, LogMemory memory) {
+        this.self = self;
+        this.config = config;
+        this.bounds = config.bounds();
+        this.memory = memory;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    void advanceTo(long nanos) {
+        nowNanos = nanos;
+    }
+
+    boolean isDue(long nanos) {
+        return nowNanos - nanos >= 0;
+    }
+
+    /** Whether a time is less than a timeout ago. */
+    boolean isRecent(long nanos) {
+        return !isDue(nanos + config.timeoutNanos());
+    }
+
+    long inTimeouts(int count) {
+        return nowNanos + count * config.timeoutNanos();
+    }
+
+    /**
+     * When the first heartbeat after a time is due. All groups of a node send heartbeats at the
+     * same times.
+     */
+    long heartbeatAfter(long nanos) {
+        return Alarm.nextMultiple(nanos, config.heartbeatNanos());
+    }
+
+    /** A limit on values that are not applied, or less if other groups have taken the memory. */
+    long withinShare(long bytes) {
+        return Math.min(bytes, memory.unapplied().capacity());
+    }
+
+    void emit(Effect effect) {
+        effects.add(effect);
+    }
+
+    void note(Event event) {
+        emit(new Effect.Note(event));
+    }
+
+    void send(NodeId to, PaxosMessage message) {
+        emit(new Effect.Send(to, message));
+    }
+
+    /** Reads values back from the journal. Returns the ticket of the response, which is never 0. */
+    long fetch(long first, long last, int bytesMax) {
+        emit(new Effect.FetchEntries(++lastFetch, first, last, bytesMax));
+        return lastFetch;
+    }
+
+    /** The effects of this step. */
+    List<Effect> drain() {
+        if (effects.isEmpty()) return List.of();
+        List<Effect> drained = effects;
+        effects = new ArrayList<>();
+        return drained;
+    }
+}

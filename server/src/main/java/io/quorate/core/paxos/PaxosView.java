@@ -1,0 +1,101 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+
+import java.util.Collections;
+import java.util.Optional;
+
+/** A node's state, in terms that fit every engine. */
+final class PaxosView implements EngineView {
+
+    private final Roles roles;
+    private final Proposer proposer;
+
+    private EngineStatus.Role reportedRole;
+    private Optional<NodeId> reportedLeader = Optional.empty();
+
+    PaxosView(Roles roles, Proposer proposer) {
+        this.roles = roles;
+        this.proposer = proposer;
+
+        reportedRole = role();
+    }
+
+    @Override
+    public EngineStatus.Role role() {
+        if (proposer.leading().isPresent()) return EngineStatus.Role.LEADER;
+        if (!proposer.isIdle()) return EngineStatus.Role.CANDIDATE;
+        if (roles.repair().isUnderWay()) return EngineStatus.Role.MENDING;
+        Membership quorums = roles.learner().quorums();
+        if (quorums.isVoter(roles.context().self)) return EngineStatus.Role.FOLLOWER;
+        return quorums.isLearner(roles.context().self)
+                ? EngineStatus.Role.LEARNER
+                : EngineStatus.Role.OUTSIDER;
+    }
+
+    @Override
+    public long round() {
+        return roles.acceptor().promised().round();
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return proposer.leader();
+    }
+
+    @Override
+    public long commitIndex() {
+        return roles.learner().learned();
+    }
+
+    @Override
+    public long lastIndex() {
+        return last().index();
+    }
+
+    private LogId last() {
+        return proposer.leading()
+                .map(it -> new LogId(it.commander.round, it.commander.placed()))
+                .orElseGet(() -> roles.acceptor().open.lastAfter(roles.learner().last()));
+    }
+
+    @Override
+    public Members members() {
+        return roles.learner().members();
+    }
+
+    EngineStatus copy() {
+        LogId last = last();
+        return new EngineStatus(
+                role(),
+                round(),
+                leader(),
+                commitIndex(),
+                last.index(),
+                last.term(),
+                proposer.leading()
+                        .map(it -> it.peers.learned())
+                        .orElse(Collections.emptySortedMap()),
+                members(),
+                roles.learner().configuration().slot(),
+                roles.acceptor().open.above(commitIndex()));
+    }
+
+    /** Notifies the operator of a new role or leader. */
+    void reportChanges() {
+        if (role() != reportedRole) {
+            reportedRole = role();
+            roles.context().note(new Event.RoleChanged(reportedRole, round()));
+        }
+        if (!leader().equals(reportedLeader)) {
+            reportedLeader = leader();
+            roles.context().note(new Event.LeaderChanged(round(), reportedLeader));
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.paxos.message.PaxosMessage.Poll;
+import io.quorate.core.paxos.message.PaxosMessage.PollReply;
+
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when this node begins a ballot. It first polls the voters, like Raft's pre-vote, so a
+ * node that could not win disturbs nobody. Random, growing waits end duels between proposers.
+ */
+final class PreVoteCampaign {
+
+    /** The wait after the first failure is the timeout halved so often. It doubles with each. */
+    private static final int HALVINGS = 2;
+
+    /** The range of the wait after the leader's connection has closed. */
+    private static final long SOON_NANOS_MIN = 5_000_000;
+
+    private static final long SOON_NANOS_MAX = 50_000_000;
+
+    /** Within so many timeouts, the others have tried to replace a leader that has resigned. */
+    private static final int RESIGNED_TIMEOUTS = 4;
+
+    private final PaxosContext context;
+    private final Learner learner;
+    private final RandomGenerator random;
+
+    /** The voters that would promise, with how far each has learned. */
+    private final TreeMap<NodeId, Long> willing = new TreeMap<>();
+
+    /** The round that each of the other willing voters has promised. */
+    private final TreeMap<NodeId, Long> promises = new TreeMap<>();
+
+    private long deadlineNanos;
+    private String why = "";
+    private long attempt;
+    private int failures;
+
+    PreVoteCampaign(Roles roles, RandomGenerator random) {
+        context = roles.context();
+        learner = roles.learner();
+        this.random = random;
+    }
+
+    /** Resets the election timer, to give another node's ballot time. */
+    void resetTimer() {
+        willing.clear();
+        failures = 0;
+        waitAtLeast(context.config.timeoutNanos());
+        why = "no leader was heard of";
+    }
+
+    void deferCampaign() {
+        deadlineNanos = context.inTimeouts(RESIGNED_TIMEOUTS);
+    }
+
+    void beginSoon(String reason) {
+        why = reason;
+        deadlineNanos = context.nowNanos() + random.nextLong(SOON_NANOS_MIN, SOON_NANOS_MAX);
+    }
+
+    void beginAtOnce(String reason) {
+        why = reason;
+        deadlineNanos = context.nowNanos();
+    }
+
+    /** Sets the time after which the current attempt gives way to the next. */
+    void backOff() {
+        waitAtLeast(
+                context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
+    }
+
+    /**
+     * A ballot runs, or has come a step further. It writes to disks, so it gets a whole timeout.
+     */
+    void awaitBallot() {
+        willing.clear();
+        waitAtLeast(context.config.timeoutNanos());
+    }
+
+    private void waitAtLeast(long nanos) {
+        deadlineNanos = context.nowNanos() + nanos + random.nextLong(nanos);
+    }
+
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    boolean isPolling() {
+        return !willing.isEmpty();
+    }
+
+    /**
+     * @param round the one that the node expects to take
+     */
+    void poll(long round) {
+        context.note(new Event.CampaignBegan(round, why));
+        attempt++;
+        failures++;
+        backOff();
+        willing.clear();
+        promises.clear();
+        willing.put(context.self, learner.learned());
+        for (NodeId voter : learner.members().voters()) {
+            if (!voter.equals(context.self)) context.send(voter, new Poll(attempt));
+        }
+    }
+
+    void receive(NodeId from, PollReply reply) {
+        boolean counts =
+                isPolling() && reply.attempt() == attempt && learner.quorums().isVoter(from);
+        if (!counts || !reply.isWilling()) return;
+        willing.put(from, reply.learned());
+        promises.put(from, reply.promised());
+    }
+
+    /** This node, and the willing voters of its poll that have promised no round above this one. */
+    Set<NodeId> willingIn(long round) {
+        var voters = new TreeSet<>(willing.keySet());
+        voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);
+        return voters;
+    }
+
+    /** A voter that has learned more counts once this node has caught up, as it does in phase 1. */
+    boolean isWon() {
+        if (!isPolling()) return false;
+        var voters = new TreeSet<>(willing.keySet());
+        voters.removeIf(voter -> willing.get(voter) > learner.learned());
+        return learner.quorums().isQuorum(Purpose.ELECT, voters);
+    }
+}

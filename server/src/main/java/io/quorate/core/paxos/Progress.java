@@ -1,0 +1,128 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.paxos.message.PaxosMessage.Accept;
+import io.quorate.core.paxos.message.PaxosMessage.Accepted;
+
+/** What a leader knows of another member, and what it has sent it, in one ballot. */
+final class Progress {
+
+    /** After this time, an idle member is notified that more slots are chosen. */
+    private static final long NOTICE_NANOS = 5_000_000;
+
+    final NodeId id;
+    final Inflight inflight;
+    private final PaxosContext context;
+    private long heardAtNanos;
+    private long pollsUntilNanos;
+    private long learned;
+    private long durableLearned;
+    private long confirmedRound;
+    private long leaseEndNanos;
+    private long sentAtNanos;
+    private long sentLearned = -1;
+    private long sentRound;
+
+    /** What was chosen at a time. When the member has learned it, the next goal is set. */
+    private long goal;
+
+    private long goalSetNanos;
+    private boolean hasReachedGoal;
+    private boolean wasLate;
+
+    Progress(PaxosContext context, NodeId id, long chosen) {
+        this.context = context;
+        this.id = id;
+        inflight = new Inflight(context, id);
+        heardAtNanos = context.nowNanos();
+        pollsUntilNanos = context.nowNanos();
+        leaseEndNanos = context.nowNanos();
+        goalSetNanos = context.nowNanos();
+        goal = chosen;
+    }
+
+    long learned() {
+        return learned;
+    }
+
+    long durableLearned() {
+        return durableLearned;
+    }
+
+    long confirmedRound() {
+        return confirmedRound;
+    }
+
+    boolean isRecentlyActive() {
+        return context.isRecent(heardAtNanos);
+    }
+
+    /** It has asked for a ballot. Without a leader it will ask again within two timeouts. */
+    void polled() {
+        pollsUntilNanos = context.inTimeouts(2);
+    }
+
+    boolean isPolling() {
+        return !context.isDue(pollsUntilNanos);
+    }
+
+    /**
+     * Whether it learns what is chosen within a timeout, so that as a voter it would delay nobody.
+     */
+    boolean keepsUp() {
+        return hasReachedGoal && !lags();
+    }
+
+    /** Whether it is known to take longer. A new leader does not know that of anybody. */
+    boolean lags() {
+        return wasLate || !context.isRecent(goalSetNanos);
+    }
+
+    boolean grantsLease() {
+        return !context.isDue(leaseEndNanos);
+    }
+
+    void grantsLeaseUntil(long nanos) {
+        if (nanos - leaseEndNanos > 0) leaseEndNanos = nanos;
+    }
+
+    void markActive() {
+        heardAtNanos = context.nowNanos();
+    }
+
+    void acknowledged(Accepted response, long chosen) {
+        markActive();
+        learned = Math.max(learned, response.learned());
+        durableLearned = Math.max(durableLearned, response.durableLearned());
+        if (response.readRound() <= sentRound)
+            confirmedRound = Math.max(confirmedRound, response.readRound());
+        inflight.acknowledged(response);
+        if (learned < goal) return;
+        hasReachedGoal = true;
+        wasLate = !context.isRecent(goalSetNanos);
+        goal = chosen;
+        goalSetNanos = context.nowNanos();
+    }
+
+    void send(Accept message) {
+        context.send(id, message);
+        sentAtNanos = context.nowNanos();
+        sentLearned = message.learned();
+        sentRound = message.readRound();
+    }
+
+    /** A new read round and a new membership are sent at once. */
+    boolean isHeartbeatDue(Learner learner, long readRound) {
+        return sentRound < readRound
+                || sentLearned < learner.configuration().slot()
+                || context.isDue(context.heartbeatAfter(sentAtNanos))
+                || (sentLearned < learner.learned() && context.isDue(sentAtNanos + NOTICE_NANOS));
+    }
+
+    void arm(Alarm alarm, long chosen) {
+
+        alarm.ifAhead(heardAtNanos + context.config.timeoutNanos());
+        if (sentLearned < chosen) alarm.at(sentAtNanos + NOTICE_NANOS);
+    }
+}

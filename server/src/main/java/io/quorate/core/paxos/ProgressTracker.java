@@ -1,0 +1,93 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Membership.Purpose;
+
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The progress of each node that a leader replicates to: the other members, and removed ones until
+ * they know it.
+ */
+final class ProgressTracker {
+
+    /** For how many timeouts after a change the removed members are still notified of it. */
+    private static final int REMOVED_TIMEOUTS = 10;
+
+    private final PaxosContext context;
+    private final Learner learner;
+    private final TreeMap<NodeId, Progress> peers = new TreeMap<>();
+    private long removedDeadlineNanos;
+
+    ProgressTracker(Roles roles) {
+        context = roles.context();
+        learner = roles.learner();
+        followMembers();
+    }
+
+    /** The membership has changed. */
+    void followMembers() {
+        for (NodeId id : learner.members().ids()) {
+            if (!id.equals(context.self))
+                peers.putIfAbsent(id, new Progress(context, id, learner.learned()));
+        }
+        removedDeadlineNanos = context.inTimeouts(REMOVED_TIMEOUTS);
+    }
+
+    void dropRemovedPeers() {
+        long slot = learner.configuration().slot();
+        boolean isOver = context.isDue(removedDeadlineNanos);
+        for (NodeId gone : where(peer -> !isMember(peer) && (isOver || peer.learned() >= slot))) {
+            peers.remove(gone);
+            context.memory.inflight().to(gone).hold(0);
+        }
+    }
+
+    private boolean isMember(Progress peer) {
+        return learner.quorums().members().contains(peer.id);
+    }
+
+    Collection<Progress> all() {
+        return peers.values();
+    }
+
+    Optional<Progress> find(NodeId id) {
+        return Optional.ofNullable(peers.get(id));
+    }
+
+    /** The peers that meet a condition, in a new set. */
+    Set<NodeId> where(Predicate<Progress> holds) {
+        var nodes = new TreeSet<NodeId>();
+        for (Progress peer : all()) {
+            if (holds.test(peer)) nodes.add(peer.id);
+        }
+        return nodes;
+    }
+
+    /** The same with this node. */
+    Set<NodeId> selfAnd(Predicate<Progress> holds) {
+        Set<NodeId> nodes = where(holds);
+        nodes.add(context.self);
+        return nodes;
+    }
+
+    /** Whether every phase 1 needs this node or a peer that meets a condition. */
+    boolean blockElections(Predicate<Progress> holds) {
+        return learner.quorums().isQuorum(Purpose.READ, selfAnd(holds));
+    }
+
+    /** How far each other member has learned. */
+    SortedMap<NodeId, Long> learned() {
+        var slots = new TreeMap<NodeId, Long>();
+        for (Progress peer : all()) {
+            if (isMember(peer)) slots.put(peer.id, Math.min(peer.learned(), learner.learned()));
+        }
+        return slots;
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.core.paxos;
+
+import io.quorate.core.Alarm;
+
+/**
+ * Exponential backoff for requests that may be lost. It waits twice as long as the last one took,
+ * and twice as long again after each repetition, so a slow link is not flooded.
+ */
+final class RetryBackoff {
+
+    private static final int WAIT_HEARTBEATS_MAX = 16;
+
+    private final PaxosContext context;
+    private boolean isPending;
+    private long firstSentNanos;
+    private long waitNanos;
+    private long dueNanos;
+
+    RetryBackoff(PaxosContext context) {
+        this.context = context;
+    }
+
+    /** The request is over, and the next may leave at once. */
+    void reset() {
+        if (isPending) waitNanos = context.nowNanos() - firstSentNanos;
+        isPending = false;
+    }
+
+    /** Whether a request may leave now. If so, it counts as sent. */
+    boolean attempt() {
+        if (isPending && !context.isDue(dueNanos)) return false;
+        if (!isPending) firstSentNanos = context.nowNanos();
+        isPending = true;
+        long heartbeat = context.config.heartbeatNanos();
+        waitNanos = Math.clamp(2 * waitNanos, heartbeat, WAIT_HEARTBEATS_MAX * heartbeat);
+        dueNanos = context.nowNanos() + waitNanos;
+        return true;
+    }
+
+    void arm(Alarm alarm) {
+        if (isPending) alarm.at(dueNanos);
+        else alarm.atOnce();
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.core.paxos.message;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.paxos.slot.SlotRange;
+import io.quorate.core.paxos.slot.VoteRun;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The messages of Multi-Paxos. A ballot travels as its round, because its proposer is the sender or
+ * the receiver. {@code learned} is the slot up to which the sender knows all chosen values.
+ */
+public sealed interface PaxosMessage extends PeerMessage {
+
+    /** An upper estimate of a message's size beside its lists, in bytes. */
+    int OVERHEAD_BYTES = 64;
+
+    @Override
+    default int bytes() {
+        return OVERHEAD_BYTES;
+    }
+
+    private static int bytesWith(List<Entry> values) {
+        int bytes = OVERHEAD_BYTES;
+        for (Entry value : values) bytes += value.bytes();
+        return bytes;
+    }
+
+    /** Asks whether the receiver would promise the sender a ballot. It changes nothing. */
+    record Poll(long attempt) implements PaxosMessage {}
+
+    /** The response to a {@link Poll}, with the round that a ballot has to exceed. */
+    record PollReply(long attempt, boolean isWilling, long promised, long learned)
+            implements PaxosMessage {}
+
+    /**
+     * Phase 1a, for all slots at once.
+     *
+     * @param from the first slot that the response is to report on
+     * @param transferRound the round whose leader has transferred leadership to the sender; 0 if
+     *     none has
+     */
+    record Prepare(long round, long from, long transferRound) implements PaxosMessage {}
+
+    /**
+     * Phase 1b, or one chunk of it. It says nothing of learned slots, but that they are chosen.
+     *
+     * @param runs the sender's votes from the slot {@code from} on, ascending
+     * @param hasMore whether the sender has votes beyond the last run
+     */
+    record Promise(long round, long from, long learned, List<VoteRun> runs, boolean hasMore)
+            implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES + VoteRun.BYTES * runs.size();
+        }
+
+        @Override
+        public boolean replaces(PeerMessage earlier) {
+            return equals(earlier);
+        }
+    }
+
+    /**
+     * Phase 2a; without values it is a heartbeat.
+     *
+     * @param values of consecutive slots
+     * @param learned up to here, whatever was accepted in this ballot is chosen
+     * @param opening the first slot above all that phase 1 found; 0 if phase 1 found a membership
+     * @param readRound the latest round of read confirmation begun in this ballot; 0 if none
+     * @param durableOnAll every member has durably learned the slots up to this one
+     */
+    record Accept(
+            long round,
+            List<Entry> values,
+            long learned,
+            long opening,
+            long readRound,
+            long durableOnAll)
+            implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return bytesWith(values);
+        }
+    }
+
+    /**
+     * Phase 2b. It repeats earlier acceptances, so the next response makes up for a lost one.
+     *
+     * @param slots durably accepted in this ballot; learned ones may be missing
+     * @param durableLearned up to here the sender knows the chosen values even after a crash
+     * @param leaseNanos for how long, from the acknowledged read round, it ignores other proposers
+     */
+    record Accepted(
+            long round,
+            List<SlotRange> slots,
+            long learned,
+            long durableLearned,
+            long readRound,
+            long leaseNanos)
+            implements PaxosMessage {
+
+        /** The most ranges in one response: one for each message that may be in flight. */
+        public static final int RANGES_MAX = 64;
+
+        @Override
+        public int bytes() {
+            return OVERHEAD_BYTES + VoteRun.BYTES * slots.size();
+        }
+
+        @Override
+        public boolean replaces(PeerMessage earlier) {
+            return earlier instanceof Accepted before && before.round == round;
+        }
+    }
+
+    /** The sender takes no part in a round, because of the round that it has promised. */
+    record Refused(long round, long promised) implements PaxosMessage {}
+
+    /** Asks for the values of slots. */
+    record Want(SlotRange slots) implements PaxosMessage {}
+
+    /**
+     * The response to a {@link Want}.
+     *
+     * @param values of consecutive slots, from the first wanted. Those up to {@code learned} are
+     *     chosen, and the others only accepted
+     */
+    record Values(long learned, List<Entry> values) implements PaxosMessage {
+
+        @Override
+        public int bytes() {
+            return bytesWith(values);
+        }
+    }
+
+    /** Asks the leader up to which slot a state must be applied to serve a read. */
+    record ReadIndex(long context) implements PaxosMessage {}
+
+    /** The response to a {@link ReadIndex}; without a slot if no leader could confirm one. */
+    record ReadIndexReply(long context, OptionalLong slot) implements PaxosMessage {}
+
+    /** The leader of a round wants the receiver to begin a ballot at once. */
+    record TakeOver(long round) implements PaxosMessage {}
+
+    /** The sender knows that the receiver was removed from the group, for good. */
+    record Removed() implements PaxosMessage {}
+}

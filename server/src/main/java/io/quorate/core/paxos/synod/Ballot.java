@@ -1,0 +1,30 @@
+package io.quorate.core.paxos.synod;
+
+import io.quorate.core.NodeId;
+
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * One attempt of one proposer to get values chosen. Only rounds are ordered. An acceptor gives each
+ * round to one proposer, and phase 1 takes at least a majority, so a round and a slot name one
+ * value.
+ *
+ * @param proposer empty for a round that an acceptor gives to nobody
+ */
+public record Ballot(long round, Optional<NodeId> proposer) {
+
+    public Ballot(long round, NodeId proposer) {
+        this(round, Optional.of(proposer));
+    }
+
+    /**
+     * A member's first ballot above a round. Members take different rounds, so of two duelling
+     * proposers one wins, and no vote is split. Safety does not depend on that.
+     */
+    public static Ballot after(long round, NodeId member, SortedSet<NodeId> members) {
+        long lowest = Math.max(round, Filler.ORIGIN) + 1;
+        int rank = members.headSet(member).size();
+        return new Ballot(lowest + Math.floorMod(rank - lowest, members.size()), member);
+    }
+}

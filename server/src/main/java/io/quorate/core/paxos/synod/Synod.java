@@ -1,0 +1,42 @@
+package io.quorate.core.paxos.synod;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Membership;
+import io.quorate.core.engine.Membership.Purpose;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Single-decree Paxos: the rules for one slot (Lamport, "Paxos Made Simple", section 2.2). */
+public final class Synod {
+
+    private Synod() {}
+
+    /** Phase 1b: an acceptor promises only a higher ballot. It may repeat its promise. */
+    public static boolean mayPromise(Ballot promised, Ballot asked) {
+        return asked.round() > promised.round() || asked.equals(promised);
+    }
+
+    /**
+     * Phase 2b: it accepts unless it has promised not to. It need not have seen the ballot's phase
+     * 1.
+     */
+    public static boolean mayAccept(Ballot promised, Ballot asked) {
+        return mayPromise(promised, asked);
+    }
+
+    /**
+     * Phase 2a: of the votes that a quorum has reported, that of the highest ballot binds the
+     * proposer, even if a single acceptor has it. Without votes, the proposer is free.
+     */
+    public static Optional<Vote> mustPropose(List<Vote> reported) {
+        return reported.stream().max(Comparator.comparingLong(Vote::round));
+    }
+
+    /** A value is chosen when a quorum has accepted it in one and the same ballot. */
+    public static boolean isChosen(Membership quorums, Set<NodeId> acceptedInOneBallot) {
+        return quorums.isQuorum(Purpose.COMMIT, acceptedInOneBallot);
+    }
+}

@@ -1,0 +1,54 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.JournalRecord;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Keeps a recent commitIndex on the disk. Raft is safe without it (Figure 2). But a server that
+ * restarts without a majority could not tell which of its entries it may apply.
+ *
+ * <p>Nothing waits for the record. A busy server adds it to a write that it makes anyway. A quiet
+ * one writes it once, at a time that all groups of the node share, and then stays idle.
+ */
+final class CommitIndexRecorder {
+
+    private static final long PERIOD_NANOS = Engine.COMMIT_RECORD_NANOS_MAX / 2;
+
+    private long recorded;
+
+    /**
+     * From this time on, the next write includes the record. Empty if commitIndex has not changed.
+     */
+    private OptionalLong dueNanos = OptionalLong.empty();
+
+    CommitIndexRecorder(long recorded) {
+        this.recorded = recorded;
+    }
+
+    /** Whether the record needs a write of its own now. Called at the end of every turn. */
+    boolean isOverdue(long nowNanos, long commitIndex) {
+        if (commitIndex == recorded) return false;
+        if (dueNanos.isEmpty()) dueNanos = OptionalLong.of(nowNanos + PERIOD_NANOS);
+        return nowNanos - overdueNanos() >= 0;
+    }
+
+    /** Adds the record to a write, after the entries that it covers. */
+    void addIfDue(long nowNanos, long commitIndex, List<JournalRecord> records) {
+        if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) return;
+        records.add(new JournalRecord.Committed(commitIndex));
+        recorded = commitIndex;
+        dueNanos = OptionalLong.empty();
+    }
+
+    void arm(Alarm alarm) {
+        if (dueNanos.isPresent()) alarm.at(overdueNanos());
+    }
+
+    private long overdueNanos() {
+        return Alarm.nextMultiple(dueNanos.orElseThrow(), PERIOD_NANOS);
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.JournalRecord;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects effects in their order, and assigns the tickets of persists. Messages that depend on a
+ * persist wait here for the end of the turn, and follow it.
+ */
+final class EffectBuffer {
+
+    private record DeferredSend(NodeId to, RaftMessage message) {}
+
+    private record Outstanding(long ticket, long sinceNanos) {}
+
+    private final ArrayDeque<Outstanding> outstanding = new ArrayDeque<>();
+    private List<Effect> effects = new ArrayList<>();
+    private final List<DeferredSend> deferred = new ArrayList<>();
+    private long lastTicket;
+    private long persistedTicket;
+    private long lastFetch;
+
+    void add(Effect effect) {
+        effects.add(effect);
+    }
+
+    void note(Event event) {
+        effects.add(new Effect.Note(event));
+    }
+
+    void send(NodeId to, RaftMessage message) {
+        effects.add(new Effect.Send(to, message));
+    }
+
+    /** The ticket of the next read of the journal. */
+    long nextFetch() {
+        return ++lastFetch;
+    }
+
+    /** Sends a message once everything written up to the end of this turn is durable. */
+    void sendOnceDurable(NodeId to, RaftMessage message) {
+        deferred.add(new DeferredSend(to, message));
+    }
+
+    /**
+     * Emits the turn's writes as one persist, and then the messages that depend on it.
+     *
+     * @return the ticket that covers everything written so far
+     */
+    long flush(long nowNanos, List<JournalRecord> records) {
+        if (!records.isEmpty()) {
+            lastTicket++;
+            // A leader that only waits to record its commitIndex can do all its work.
+            if (!records.stream().allMatch(JournalRecord.Committed.class::isInstance)) {
+                outstanding.add(new Outstanding(lastTicket, nowNanos));
+            }
+            effects.add(new Effect.Persist(lastTicket, records));
+        }
+        for (DeferredSend send : deferred) {
+            effects.add(
+                    isAllDurable()
+                            ? new Effect.Send(send.to(), send.message())
+                            : new Effect.SendOnceDurable(lastTicket, send.to(), send.message()));
+        }
+        deferred.clear();
+        return lastTicket;
+    }
+
+    /** Everything up to this ticket is durable. */
+    void persisted(long ticket) {
+        InvariantViolation.require(
+                ticket >= persistedTicket && ticket <= lastTicket,
+                "ticket %d came back after %d, the last given was %d",
+                ticket,
+                persistedTicket,
+                lastTicket);
+        persistedTicket = ticket;
+        while (!outstanding.isEmpty() && outstanding.peekFirst().ticket() <= ticket) {
+            outstanding.removeFirst();
+        }
+    }
+
+    long persistedTicket() {
+        return persistedTicket;
+    }
+
+    boolean isAllDurable() {
+        return persistedTicket == lastTicket;
+    }
+
+    /** Whether a write has waited for its fsync for longer than this. */
+    boolean isDiskStalled(long nowNanos, long forNanos) {
+        Outstanding oldest = outstanding.peekFirst();
+        return oldest != null && nowNanos - oldest.sinceNanos() > forNanos;
+    }
+
+    /** The effects of this step. */
+    List<Effect> drain() {
+        if (effects.isEmpty()) return List.of();
+        List<Effect> drained = effects;
+        effects = new ArrayList<>();
+        return drained;
+    }
+}

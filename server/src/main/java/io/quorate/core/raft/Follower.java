@@ -1,0 +1,198 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.raft.RaftMessage.AppendEntries;
+import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The follower's side of AppendEntries (Figure 2, section 5.3). It combines the responses of a turn
+ * into one, which leaves when everything that it claims is durable.
+ */
+final class Follower {
+
+    /** The response to the leader at the end of the turn. */
+    private record Acknowledgement(NodeId leader, long term, long matchIndex, long round) {}
+
+    private final RaftState state;
+    private final CommitTracker commitTracker;
+    private Optional<Acknowledgement> waiting = Optional.empty();
+
+    /** The term and round of the last response, so that each round is acknowledged once. */
+    private long ackedTerm;
+
+    private long ackedRound;
+
+    Follower(RaftState state, CommitTracker commitTracker) {
+        this.state = state;
+        this.commitTracker = commitTracker;
+    }
+
+    /**
+     * Finds messages that no leader sends: with entries out of order, or from a later term than the
+     * leader's.
+     */
+    static Optional<String> whyMalformed(AppendEntries message) {
+        LogId prev = message.prevLog();
+        if (prev.index() < 0 || prev.term() < 0 || prev.term() > message.term()) {
+            return Optional.of("prevLog " + prev + " in term " + message.term());
+        }
+        if (message.leaderCommit() < 0 || message.round() < 0 || message.heldByAll() < 0) {
+            return Optional.of("a negative index or round");
+        }
+        long index = prev.index();
+        long term = prev.term();
+        List<Entry> entries = message.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            LogId id = entries.get(i).id();
+            if (id.index() != ++index || id.term() < term || id.term() > message.term()) {
+                return Optional.of(id + " out of order in a message of term " + message.term());
+            }
+            term = id.term();
+        }
+        return Optional.empty();
+    }
+
+    /** AppendEntries RPC, receiver (Figure 2), rules 2 to 5, for the leader of the term. */
+    void receive(NodeId leader, AppendEntries message) {
+        Optional<LogId> agreement = conflictHint(message.prevLog());
+        if (agreement.isPresent()) {
+            reject(leader, message, agreement.get());
+            return;
+        }
+        long verified = appendEntries(message);
+        long commit = Math.min(message.leaderCommit(), verified);
+        if (commit > state.commitIndex()) state.commit(commit);
+        commitTracker.updateHeldByAll(message.heldByAll());
+        acknowledge(leader, verified, message.round());
+    }
+
+    /**
+     * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response
+     * repeats no round, because the sender may by now lead again in this very term, and count its
+     * rounds anew after a restart.
+     */
+    void rejectStaleTerm(NodeId from) {
+        state.effects.send(
+                from, AppendEntriesReply.rejection(state.currentTerm(), 0, 0, LogId.NONE));
+    }
+
+    /**
+     * Rule 2: "Reply false if log doesn't contain an entry at prevLogIndex whose term matches
+     * prevLogTerm". Committed entries match whatever their term is (Leader Completeness).
+     *
+     * @return if the entry does not match: the last entry up to which the logs may agree
+     */
+    private Optional<LogId> conflictHint(LogId prev) {
+        if (prev.index() <= state.commitIndex()) return Optional.empty();
+        boolean isHere = prev.index() <= state.log.lastIndex();
+        if (isHere && state.log.termAt(prev.index()) == prev.term()) return Optional.empty();
+        return Optional.of(state.log.lastUpTo(prev.index(), prev.term()));
+    }
+
+    private void reject(NodeId leader, AppendEntries message, LogId agreement) {
+        state.effects.send(
+                leader,
+                AppendEntriesReply.rejection(
+                        state.currentTerm(),
+                        message.round(),
+                        message.prevLog().index(),
+                        agreement));
+    }
+
+    /**
+     * Rules 3 and 4: "If an existing entry conflicts with a new one (same index but different
+     * terms), delete the existing entry and all that follow it. Append any new entries not already
+     * in the log".
+     *
+     * @return the index up to which the log is known to agree with the leader's
+     */
+    private long appendEntries(AppendEntries message) {
+        long verified = Math.max(message.prevLog().index(), committedMatch(message));
+        List<Entry> entries = message.entries();
+        for (int i = 0; i < entries.size(); i++) {
+            Entry entry = entries.get(i);
+            if (conflicts(entry)) truncate(entry);
+            if (entry.index() > state.log.lastIndex()) {
+                if (commitTracker.isApplyBehind()) break;
+                state.append(entry);
+            }
+            verified = Math.max(verified, entry.index());
+        }
+        return verified;
+    }
+
+    /** If a message begins before the commitIndex, all committed entries agree. */
+    private long committedMatch(AppendEntries message) {
+        return message.prevLog().index() < state.commitIndex() ? state.commitIndex() : 0;
+    }
+
+    private boolean conflicts(Entry entry) {
+        return state.log.knowsTermAt(entry.index())
+                && state.log.termAt(entry.index()) != entry.term();
+    }
+
+    private void truncate(Entry entry) {
+        InvariantViolation.require(
+                entry.index() > state.commitIndex(),
+                "the leader of term %d sends %s, but %s is committed here",
+                state.currentTerm(),
+                entry.id(),
+                state.log.idAt(entry.index()));
+        state.truncate(entry.index());
+    }
+
+    private void acknowledge(NodeId leader, long matchIndex, long round) {
+        long term = state.currentTerm();
+        boolean continues =
+                waiting.isPresent()
+                        && waiting.get().term() == term
+                        && waiting.get().leader().equals(leader);
+        long match = continues ? Math.max(waiting.get().matchIndex(), matchIndex) : matchIndex;
+        long latest = continues ? Math.max(waiting.get().round(), round) : round;
+        waiting = Optional.of(new Acknowledgement(leader, term, match, latest));
+    }
+
+    /**
+     * Responds to the turn's messages once everything that the response claims is durable. A round
+     * of read confirmation only asks whether the leader still leads, so it does not wait for the
+     * disk. If a claim has to wait, the round is acknowledged before it, with what is already
+     * durable.
+     */
+    void turnEnds() {
+        if (waiting.isEmpty()) return;
+        Acknowledgement claim = waiting.get();
+        waiting = Optional.empty();
+        if (claim.term() != state.currentTerm()) return;
+        if (ackedTerm != claim.term()) {
+            ackedTerm = claim.term();
+            ackedRound = 0;
+        }
+        long durable = Math.min(claim.matchIndex(), state.log.durableIndex());
+        boolean isDurable = state.isHardStateDurable() && durable == claim.matchIndex();
+        boolean isRoundNew = claim.round() > ackedRound;
+        if (state.isHardStateDurable() && (isDurable || isRoundNew)) {
+            state.effects.send(claim.leader(), success(claim, durable));
+        }
+        if (!isDurable) {
+            state.effects.sendOnceDurable(claim.leader(), success(claim, claim.matchIndex()));
+        }
+        ackedRound = Math.max(ackedRound, claim.round());
+    }
+
+    /**
+     * With leases on, the response says for how long this server elects nobody, counted from the
+     * message. {@link Election} keeps this promise.
+     */
+    private AppendEntriesReply success(Acknowledgement claim, long matchIndex) {
+        var reply = AppendEntriesReply.success(claim.term(), matchIndex, claim.round());
+        return state.config.isLeaseOn()
+                ? reply.promising(state.config.electionTimeoutNanos())
+                : reply;
+    }
+}

@@ -1,0 +1,210 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.Refusal.InvalidChange;
+import io.quorate.core.engine.Refusal.InvalidChange.Problem;
+import io.quorate.core.engine.TransfereeOrder;
+
+import java.util.Optional;
+
+/**
+ * Leadership transfer (thesis 3.10): "The prior leader stops accepting new client requests ...
+ * fully updates the target server's log to match its own ... sends a TimeoutNow request to the
+ * target server". If that has not succeeded after an election timeout, the leader continues as
+ * before.
+ *
+ * <p>If a leader has accepted an entry and not applied it when it steps down, its caller gets an
+ * unknown outcome, and few clients may repeat such a write. So the leader sends TimeoutNow only
+ * when everything is applied here. If the leader's disk or store is the problem, it sends it a
+ * little later in any case.
+ */
+final class LeadershipTransfer {
+
+    /**
+     * A transfer waits an election timeout divided by this for entries that are not applied yet.
+     */
+    private static final int APPLY_WAIT_DIVISOR = 4;
+
+    private record ActiveTransfer(
+            long request,
+            NodeId to,
+            long applyUntilNanos,
+            long deadlineNanos,
+            boolean isTimeoutNowSent) {
+
+        ActiveTransfer withTimeoutNowSent() {
+            return new ActiveTransfer(request, to, applyUntilNanos, deadlineNanos, true);
+        }
+    }
+
+    private record AwaitedLeader(long request, long deadlineNanos) {}
+
+    private final RaftState state;
+    private final Replication replication;
+    private final TransfereeOrder transfereeOrder;
+
+    /** The transfer while this node still leads. */
+    private Optional<ActiveTransfer> active = Optional.empty();
+
+    /** The transfer when this node has stopped leading, and the next leader is not known yet. */
+    private Optional<AwaitedLeader> awaiting = Optional.empty();
+
+    private long timeoutNowTerm;
+
+    LeadershipTransfer(RaftState state, Replication replication) {
+        this.state = state;
+        this.replication = replication;
+        this.transfereeOrder = new TransfereeOrder(state.self);
+    }
+
+    /** Begins a transfer or refuses it. */
+    void begin(long request, Optional<NodeId> wanted) {
+        Optional<NodeId> to = wanted.or(this::mostUpToDate);
+        Optional<Refusal> refusal = whyNot(to);
+        if (refusal.isPresent()) {
+            state.effects.add(new Effect.RefuseRequest(request, refusal.get()));
+        } else if (to.get().equals(state.self)) {
+            state.effects.add(new Effect.Transferred(request, state.self));
+        } else {
+            if (wanted.isEmpty()) transfereeOrder.chose(to.get());
+            long now = state.nowNanos();
+            long timeout = state.config.electionTimeoutNanos();
+            active =
+                    Optional.of(
+                            new ActiveTransfer(
+                                    request,
+                                    to.get(),
+                                    now + timeout / APPLY_WAIT_DIVISOR,
+                                    now + timeout,
+                                    false));
+            state.effects.note(new Event.TransferBegan(state.currentTerm(), to.get()));
+        }
+    }
+
+    private Optional<Refusal> whyNot(Optional<NodeId> to) {
+        if (!state.isLeader()) return Optional.of(new Refusal.NotLeader(state.leader()));
+        if (isUnderWay() || awaiting.isPresent()) {
+            return Optional.of(new Refusal.ChangeInProgress());
+        }
+        if (to.isEmpty()) return Optional.of(new Refusal.TransferFailed(state.leader()));
+        if (state.membership().isVoter(to.get())) return Optional.empty();
+        boolean isLearner = state.membership().isLearner(to.get());
+        return Optional.of(
+                new InvalidChange(isLearner ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER, to));
+    }
+
+    /** The voter that is up and fit, remains a voter, and has the most of the log. */
+    private Optional<NodeId> mostUpToDate() {
+        Optional<Progress> best = Optional.empty();
+        for (Progress follower : replication.followers()) {
+            boolean canLead =
+                    state.members().nextVoters().contains(follower.peer)
+                            && state.membership().isVoter(follower.peer)
+                            && replication.isRecentlyActive(follower);
+            if (!canLead || state.unhealthy.contains(follower.peer)) continue;
+            if (best.isEmpty() || isBetter(follower, best.get())) best = Optional.of(follower);
+        }
+        return best.map(follower -> follower.peer);
+    }
+
+    private boolean isBetter(Progress other, Progress best) {
+        if (other.matchIndex() != best.matchIndex()) return other.matchIndex() > best.matchIndex();
+        return transfereeOrder.compare(other.peer, best.peer) < 0;
+    }
+
+    /** The target of the transfer under way. Proposals have to wait for it to lead. */
+    Optional<NodeId> transferee() {
+        return active.map(ActiveTransfer::to);
+    }
+
+    boolean isUnderWay() {
+        return active.isPresent();
+    }
+
+    /**
+     * Whether another node may be elected in this term despite its leader. A node that was told to
+     * campaign may do so at any later time, even if the leader has stopped waiting for it.
+     */
+    boolean sentTimeoutNowIn(long term) {
+        return timeoutNowTerm == term;
+    }
+
+    /** Ends a transfer that takes too long. */
+    void tick() {
+        if (active.isPresent() && isPast(active.get().deadlineNanos())) {
+            ActiveTransfer failed = active.get();
+            active = Optional.empty();
+            state.effects.note(new Event.TransferFailed(state.currentTerm(), failed.to()));
+            refuse(failed.request());
+        }
+        if (awaiting.isPresent() && isPast(awaiting.get().deadlineNanos())) {
+            long request = awaiting.get().request();
+            awaiting = Optional.empty();
+            refuse(request);
+        }
+    }
+
+    void arm(Alarm alarm) {
+        if (awaiting.isPresent()) alarm.at(awaiting.get().deadlineNanos());
+        if (active.isEmpty()) return;
+        alarm.at(active.get().deadlineNanos());
+        alarm.ifAhead(active.get().applyUntilNanos());
+    }
+
+    private boolean isPast(long deadlineNanos) {
+        return state.nowNanos() - deadlineNanos >= 0;
+    }
+
+    private void refuse(long request) {
+        var refusal = new Refusal.TransferFailed(state.leader());
+        state.effects.add(new Effect.RefuseRequest(request, refusal));
+    }
+
+    /** Sends TimeoutNow, once the target has the whole log and callers have their responses. */
+    void sendTimeoutNowWhenDue() {
+        if (active.isEmpty() || active.get().isTimeoutNowSent()) return;
+        ActiveTransfer now = active.get();
+        if (!holdsAll(now.to())) return;
+        boolean isAllApplied = state.log.appliedIndex() == state.log.lastIndex();
+        if (!isAllApplied && !isPast(now.applyUntilNanos())) return;
+        active = Optional.of(now.withTimeoutNowSent());
+        sendTimeoutNow(now.to());
+    }
+
+    private boolean holdsAll(NodeId target) {
+        return replication
+                .find(target)
+                .filter(progress -> progress.matchIndex() == state.log.lastIndex())
+                .isPresent();
+    }
+
+    private void sendTimeoutNow(NodeId to) {
+        timeoutNowTerm = state.currentTerm();
+        state.effects.send(to, new RaftMessage.TimeoutNow(state.currentTerm()));
+    }
+
+    /** Transfers leadership at once, because this leader is not a voter any more. */
+    void transferAtOnce() {
+        mostUpToDate().ifPresent(this::sendTimeoutNow);
+    }
+
+    /** The leadership has ended, by this transfer or for another reason. */
+    void end() {
+        if (active.isEmpty()) return;
+        long deadline = state.nowNanos() + 2 * state.config.electionTimeoutNanos();
+        awaiting = Optional.of(new AwaitedLeader(active.get().request(), deadline));
+        active = Optional.empty();
+    }
+
+    /** A node leads in a later term. */
+    void leaderKnown(NodeId leader) {
+        if (awaiting.isEmpty()) return;
+        long request = awaiting.get().request();
+        awaiting = Optional.empty();
+        state.effects.add(new Effect.Transferred(request, leader));
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Membership;
+import io.quorate.core.vote.Quorums;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Optional;
+
+/**
+ * The memberships in the log. "A server always uses the latest configuration in its log, regardless
+ * of whether the entry is committed" (section 6). If the latest one is truncated, the one before it
+ * counts again, so that one is remembered until a later one is committed.
+ */
+final class MembershipHistory {
+
+    private record Known(long index, Members members, Membership quorums) {}
+
+    private final ArrayDeque<Known> known = new ArrayDeque<>();
+
+    /**
+     * @param index the index up to which the log agrees with this membership: that of its entry, or
+     *     the base
+     */
+    MembershipHistory(long index, Members members) {
+        known.add(new Known(index, members, Quorums.of(members)));
+    }
+
+    /**
+     * A snapshot has replaced the log up to an index. Its membership replaces those of the log up
+     * to there, committed or not. Later ones in the log stay.
+     *
+     * @param members empty if no entry up to the index ever changed the group's first membership
+     * @param lastIndex the current end of the log
+     */
+    void rebase(long index, Members members, long lastIndex) {
+        Members there = members.isEmpty() ? known.peekFirst().members() : members;
+        known.removeIf(each -> each.index() <= index || each.index() > lastIndex);
+        known.addFirst(new Known(index, there, Quorums.of(there)));
+    }
+
+    /** An entry was appended. If it has a membership, that counts from now on. */
+    void append(Entry entry) {
+        InvariantViolation.require(
+                entry.index() > index(), "%s does not follow %d", entry.id(), index());
+        Members members = Members.of(entry);
+        known.addLast(new Known(entry.index(), members, Quorums.of(members)));
+    }
+
+    /**
+     * The entries from an index on were deleted.
+     *
+     * @return whether another membership counts now
+     */
+    boolean truncate(long from) {
+        int before = known.size();
+        while (known.size() > 1 && known.peekLast().index() >= from) known.removeLast();
+        return known.size() < before;
+    }
+
+    /**
+     * Committed entries cannot be truncated, so memberships before the last committed one are not
+     * needed any more.
+     */
+    void commit(long index) {
+        while (known.size() > 1) {
+            Known first = known.removeFirst();
+            if (known.peekFirst().index() > index) {
+                known.addFirst(first);
+                return;
+            }
+        }
+    }
+
+    Members current() {
+        return known.peekLast().members();
+    }
+
+    Membership quorums() {
+        return known.peekLast().quorums();
+    }
+
+    /** The index of the current membership. */
+    long index() {
+        return known.peekLast().index();
+    }
+
+    /** The last membership that is known to be committed. */
+    Members committed() {
+        return known.peekFirst().members();
+    }
+
+    /**
+     * The membership that counts again if the current one is truncated; empty if that cannot
+     * happen. It is committed, whether or not this server knows it, because a change is appended
+     * only when the one before it is committed.
+     */
+    Optional<Membership> previous() {
+        if (!isUncommitted()) return Optional.empty();
+        Iterator<Known> fromLast = known.descendingIterator();
+        fromLast.next();
+        return Optional.of(fromLast.next().quorums());
+    }
+
+    /** Whether the current membership may still be truncated, as far as is known. */
+    boolean isUncommitted() {
+        return known.size() > 1;
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Proposal;
+import io.quorate.core.engine.Refusal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Appends commands to the leader's log, as long as the proposed and not yet applied ones are within
+ * their limit.
+ */
+final class ProposalAppender {
+
+    private final RaftState state;
+    private final LeadershipTransfer transfer;
+
+    ProposalAppender(RaftState state, LeadershipTransfer transfer) {
+        this.state = state;
+        this.transfer = transfer;
+    }
+
+    /**
+     * "If command received from client: append entry to local log" (Figure 2, leaders). If one
+     * exceeds the limit, all later ones are refused too, because they may have to take effect after
+     * it.
+     */
+    void propose(List<Proposal> proposals) {
+        if (!state.isLeader()) {
+            refuse(proposals, new Refusal.NotLeader(state.leader()));
+            return;
+        }
+        if (transfer.transferee().isPresent()) {
+            refuse(proposals, new Refusal.TransferInProgress(transfer.transferee().get()));
+            return;
+        }
+        if (!state.isVoter()) {
+            // This node leads only until its own removal is committed, so it might lose what it
+            // accepts.
+            refuse(proposals, new Refusal.NotLeader(Optional.empty()));
+            return;
+        }
+        var accepted = new ArrayList<Long>(proposals.size());
+        long term = state.currentTerm();
+        var first = new LogId(term, state.log.lastIndex() + 1);
+        for (Proposal proposal : proposals) {
+            if (!hasCapacityFor(proposal)) break;
+            long index = state.log.lastIndex() + 1;
+            state.log.append(Entry.command(term, index, proposal.command()));
+            accepted.add(proposal.request());
+        }
+        if (!accepted.isEmpty()) state.effects.add(new Effect.Placed(first, accepted));
+        List<Proposal> refused = proposals.subList(accepted.size(), proposals.size());
+        if (!refused.isEmpty()) refuse(refused, new Refusal.Overloaded());
+    }
+
+    /**
+     * A command over the limit could never be sent. Callers limit their commands far below it, so
+     * it needs no refusal of its own.
+     */
+    private boolean hasCapacityFor(Proposal proposal) {
+        int bytes = proposal.command().size();
+        long unappliedEntries = state.log.lastIndex() - state.log.appliedIndex();
+        return bytes <= state.config.bounds().entryBytesMax()
+                && state.log.unappliedBytes() + bytes <= state.config.bounds().unappliedBytesMax()
+                && state.log.unappliedBytes() + bytes <= state.memory.unapplied().capacity()
+                && unappliedEntries < state.config.bounds().unappliedEntriesMax();
+    }
+
+    private void refuse(List<Proposal> proposals, Refusal refusal) {
+        List<Long> requests = proposals.stream().map(Proposal::request).toList();
+        state.effects.add(new Effect.RefuseProposals(requests, refusal));
+    }
+}

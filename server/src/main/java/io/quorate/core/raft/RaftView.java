@@ -1,0 +1,64 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.OpenSlots;
+
+import java.util.Collections;
+import java.util.Optional;
+
+/** A server's state in terms that fit every engine. */
+record RaftView(RaftState state) implements EngineView {
+
+    @Override
+    public EngineStatus.Role role() {
+        return state.publicRole();
+    }
+
+    @Override
+    public long round() {
+        return state.currentTerm();
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return state.leader();
+    }
+
+    @Override
+    public long commitIndex() {
+        return state.commitIndex();
+    }
+
+    @Override
+    public long lastIndex() {
+        return state.log.lastIndex();
+    }
+
+    @Override
+    public Members members() {
+        return state.members();
+    }
+
+    /** The same as a copy, with what a leader knows of its followers. */
+    EngineStatus copy(Replication replication) {
+        return new EngineStatus(
+                state.publicRole(),
+                state.currentTerm(),
+                state.leader(),
+                state.commitIndex(),
+                state.log.lastIndex(),
+                state.log.last().term(),
+                state.isLeader() ? replication.matchIndexes() : Collections.emptySortedMap(),
+                state.members(),
+                state.memberships.index(),
+                OpenSlots.NONE);
+    }
+
+    @Override
+    public boolean leads() {
+        return state.isLeader();
+    }
+}

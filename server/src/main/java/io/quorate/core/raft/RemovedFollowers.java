@@ -1,0 +1,67 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.NodeId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Sends the log to removed members until they know that their removal is committed. So they learn
+ * that they must not campaign. They count in no quorum. If one does not respond, this stops after a
+ * while.
+ */
+final class RemovedFollowers {
+
+    /** For how many election timeouts a removed member still gets the log. */
+    private static final int TIMEOUTS = 10;
+
+    private record RemovedFollower(Progress progress, long index, long deadlineNanos) {}
+
+    private final RaftState state;
+    private final TreeMap<NodeId, RemovedFollower> removed = new TreeMap<>();
+
+    RemovedFollowers(RaftState state) {
+        this.state = state;
+    }
+
+    /** The membership in force has removed this follower. */
+    void begin(Progress progress) {
+        long deadline = state.nowNanos() + TIMEOUTS * state.config.electionTimeoutNanos();
+        var follower = new RemovedFollower(progress, state.memberships.index(), deadline);
+        removed.put(progress.peer, follower);
+    }
+
+    void end(NodeId follower) {
+        removed.remove(follower);
+    }
+
+    void clear() {
+        removed.clear();
+    }
+
+    boolean isEmpty() {
+        return removed.isEmpty();
+    }
+
+    Optional<Progress> find(NodeId node) {
+        return Optional.ofNullable(removed.get(node)).map(RemovedFollower::progress);
+    }
+
+    /** The removed members that still need messages. */
+    List<Progress> ongoing() {
+        var ongoing = new ArrayList<Progress>(removed.size());
+        removed.values().removeIf(this::isOver);
+        for (RemovedFollower follower : removed.values()) ongoing.add(follower.progress());
+        return ongoing;
+    }
+
+    private boolean isOver(RemovedFollower follower) {
+        Progress progress = follower.progress();
+        boolean knows =
+                progress.matchIndex() >= follower.index()
+                        && progress.sentCommit() >= follower.index();
+        return knows || state.nowNanos() - follower.deadlineNanos() >= 0;
+    }
+}

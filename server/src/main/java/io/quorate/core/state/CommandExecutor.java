@@ -1,0 +1,378 @@
+package io.quorate.core.state;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LeaseKeyReader;
+import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Executes puts, deletes, transactions and lease expiry, one command after the other. Each takes
+ * effect as a whole, or fails with an {@link Rejection} and changes nothing.
+ */
+final class CommandExecutor {
+
+    private final Supplier<StoreView> views;
+    private final EntryChanges entryChanges;
+    private final LeaseTable leases;
+    private final KeyspaceTable keyspaces;
+    private final EntryBudget budget = new EntryBudget();
+    private final Map<Long, Long> ttlLeases = new LinkedHashMap<>();
+    private long index;
+    private ApplyRules rules = ApplyRules.OF_VERSION_1;
+
+    /**
+     * @param views shows the store as the earlier batches left it
+     * @param entryChanges collects the changes of a command
+     */
+    CommandExecutor(
+            Supplier<StoreView> views,
+            EntryChanges entryChanges,
+            LeaseTable leases,
+            KeyspaceTable keyspaces) {
+        this.views = views;
+        this.entryChanges = entryChanges;
+        this.leases = leases;
+        this.keyspaces = keyspaces;
+    }
+
+    /**
+     * Executes a command, and adds its changes to the batch.
+     *
+     * @param entry the index of its entry
+     * @param now the time of the log
+     */
+    Outcome execute(
+            Command.Write command, long entry, long now, ApplyRules entryRules, StoreBatch batch) {
+        entryChanges.begin();
+        budget.begin(entryRules);
+        ttlLeases.clear();
+        index = entry;
+        rules = entryRules;
+        Outcome outcome =
+                switch (command) {
+                    case Command.Change change -> executeChange(change);
+                    case Command.Fenced fenced -> executeFenced(fenced);
+                };
+        Optional<Rejection> rejection = budget.rejection();
+        if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
+        ttlLeases.forEach((lease, ttlNanos) -> leases.grantTtlLease(lease, ttlNanos, now));
+        entryChanges.commit(batch);
+        return outcome;
+    }
+
+    /** Drops the rows of the last entry, which an idle group would keep in memory. */
+    void endBatch() {
+        entryChanges.begin();
+    }
+
+    /** Executes a change if the keyspaces have the quota for it. */
+    private Outcome executeChange(Command.Change change) {
+        Outcome outcome = executeOperation(change);
+        keyspaces.checkQuota(entryChanges.changes()).ifPresent(budget::reject);
+        if (rules != ApplyRules.OF_VERSION_1
+                && !leases.hasCapacityFor(ttlLeases.size() - endedTtlLeases())) {
+            budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
+        }
+        return outcome;
+    }
+
+    /**
+     * Counts the leases that end with this change. A key with a time to live has its own lease,
+     * which ends with the key or with its next put.
+     */
+    private int endedTtlLeases() {
+        int count = 0;
+        for (EntryChanges.Change change : entryChanges.changes()) {
+            if (change.leaseBefore() >= LeaseTable.TTL_LEASE_ID_MIN) count++;
+        }
+        return count;
+    }
+
+    /**
+     * Ends a lease, and removes its attached keys as one change. If the lease has more keys than
+     * one entry may read, this removes only some. The lease ends with its last key.
+     */
+    Outcome endLease(long lease, ApplyRules entryRules, StoreBatch batch) {
+        entryChanges.begin();
+        budget.begin(entryRules);
+        Attached keys;
+        try (var attached = new LeaseKeyReader(views)) {
+            keys = keysOf(attached, lease);
+        }
+        long count = deleteLeaseKeys(lease, keys);
+        long revision = entryChanges.revision();
+        entryChanges.commitDropped();
+        entryChanges.commit(batch);
+        if (keys.isComplete()) leases.remove(lease);
+        return new Outcome.Deleted(revision, count);
+    }
+
+    /**
+     * Expires due leases as one change, as many as one entry may. The first one has the budget of a
+     * revoke. A later one ends whole or waits for the next entry.
+     */
+    void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
+        if (entryRules == ApplyRules.OF_VERSION_1) {
+            leases.earliestExpired(now).ifPresent(lease -> endLease(lease, entryRules, batch));
+            return;
+        }
+        Optional<Long> next = leases.nextToExpire(now);
+        if (next.isEmpty()) return;
+        entryChanges.begin();
+        budget.begin(entryRules);
+        try (var attached = new LeaseKeyReader(views)) {
+            for (boolean isFirst = true; next.isPresent(); isFirst = false) {
+                Attached keys = keysOf(attached, next.get());
+                if (keys.isComplete() || isFirst) deleteLeaseKeys(next.get(), keys);
+                if (!keys.isComplete()) break;
+                leases.remove(next.get());
+                budget.limitKeys(Limits.EXPIRED_KEYS_MAX);
+                next =
+                        budget.countKey() && budget.hasKeysLeft()
+                                ? leases.nextToExpire(now)
+                                : Optional.empty();
+            }
+        }
+        entryChanges.commitDropped();
+        entryChanges.commit(batch);
+    }
+
+    /** Keys of a lease, as rows in LATEST with their versions, as far as the budget goes. */
+    private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
+
+    private Attached keysOf(LeaseKeyReader attached, long lease) {
+        List<Map.Entry<Bytes, VersionRow>> rows = new ArrayList<>();
+        leases.visit(
+                attached,
+                lease,
+                row -> {
+                    VersionRow live = entryChanges.live(row).orElseThrow();
+                    return budget.countKey()
+                            && budget.countDeleted(row, live)
+                            && rows.add(Map.entry(row, live));
+                });
+        return new Attached(rows, budget.rejection().isEmpty());
+    }
+
+    /**
+     * Removes keys of a lease. If some are left, it stays as an ended one.
+     *
+     * @return the number of removed keys that clients could see
+     */
+    private long deleteLeaseKeys(long lease, Attached keys) {
+        long count = 0;
+        for (var key : keys.rows()) {
+            if (keyspaces.isLive(RowLayout.keyspace(key.getKey()))) {
+                entryChanges.delete(key.getKey(), key.getValue());
+                count++;
+            } else {
+                entryChanges.drop(key.getKey(), key.getValue());
+            }
+        }
+        if (!keys.isComplete()) leases.end(lease);
+        return count;
+    }
+
+    /** Checks the lock's key in the state that all earlier entries have left. */
+    private Outcome executeFenced(Command.Fenced fenced) {
+        Fence fence = fenced.fence();
+        long created =
+                entryChanges
+                        .live(RowLayout.latest(fence.keyspace(), fence.key()))
+                        .filter(_ -> keyspaces.isLive(fence.keyspace()))
+                        .map(live -> live.readHead().createRevision())
+                        .orElse(0L);
+        if (created == fence.createRevision()) return executeChange(fenced.change());
+        budget.reject(new Rejection.StaleFence(fence.createRevision(), created));
+        return new Outcome.Nothing();
+    }
+
+    /**
+     * Removes rows of a deleted keyspace, up to the limit of one entry. No client can see these
+     * rows, so this is no change and has no revision.
+     */
+    void removeRows(int keyspace, ApplyRules entryRules) {
+        entryChanges.begin();
+        budget.begin(entryRules);
+        int[] count = {0};
+        boolean[] all = {true};
+        Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
+        Bytes to = RowLayout.end(keyspace, Bytes.EMPTY);
+        try (StoreView view = views.get()) {
+            entryChanges.scan(
+                    view,
+                    from,
+                    to,
+                    (row, live) -> {
+                        all[0] =
+                                count[0]++ < Limits.REMOVED_KEYS_MAX
+                                        && budget.countDeleted(row, live);
+                        if (all[0]) entryChanges.drop(row, live);
+                        return all[0];
+                    });
+        }
+        entryChanges.commitDropped();
+        if (all[0]) keyspaces.purge(keyspace);
+    }
+
+    /**
+     * Finds the first remaining row of a deleted keyspace. This may take long if many rows were
+     * removed, so the caller does it before it applies entries.
+     */
+    void skipTombstones(int keyspace) {
+        entryChanges.begin();
+        try (StoreView view = views.get()) {
+            Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
+            entryChanges.scan(view, from, RowLayout.end(keyspace, Bytes.EMPTY), (_, _) -> false);
+        }
+    }
+
+    private Outcome executeOperation(Operation operation) {
+        return switch (operation) {
+            case Command.Put put -> put(put);
+            case Command.Delete delete -> delete(delete);
+            case Command.Txn txn -> txn(txn);
+            case Query query -> read(query);
+        };
+    }
+
+    private Outcome put(Command.Put put) {
+        Bytes row = RowLayout.latest(put.keyspace(), put.key());
+        Optional<VersionRow> live = entryChanges.live(row);
+        if (live.isPresent() && !budget.countHeld(live.get().size())) return new Outcome.Nothing();
+        Optional<Rejection> rejection = keyspaces.whyNotPut(put.keyspace(), put.value().size());
+        if (rejection.isPresent()) {
+            budget.reject(rejection.get());
+            return new Outcome.Nothing();
+        }
+        if (put.lease() != 0 && !leases.isLive(put.lease())) {
+            budget.reject(new Rejection.UnknownLease(put.lease()));
+            return new Outcome.Nothing();
+        }
+        entryChanges.put(
+                row, live, put.value(), put.ttlNanos() == 0 ? put.lease() : live(put.ttlNanos()));
+        return new Outcome.Put(
+                entryChanges.revision(),
+                put.previous() == Previous.WANTED
+                        ? live.map(VersionRow::version).map(Version::copied)
+                        : Optional.empty());
+    }
+
+    /** Creates a lease for a single key when the command is complete. Returns the lease's id. */
+    private long live(long ttlNanos) {
+        if (rules == ApplyRules.OF_VERSION_1 && !leases.hasCapacityFor(ttlLeases.size() + 1)) {
+            budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
+        }
+        long lease = LeaseTable.ttlLeaseId(index, ttlLeases.size());
+        ttlLeases.put(lease, ttlNanos);
+        return lease;
+    }
+
+    private Outcome delete(Command.Delete delete) {
+        List<KeyVersion> previous = new ArrayList<>();
+        List<Ended> ended = new ArrayList<>();
+        visit(
+                delete.keys(),
+                (row, live) -> {
+                    if (!budget.countDeleted(row, live)) return false;
+                    if (delete.previous() == Previous.WANTED) {
+                        previous.add(new KeyVersion(RowLayout.key(row), live.version().copied()));
+                    }
+                    return ended.add(new Ended(row, live));
+                });
+        for (Ended key : ended) entryChanges.delete(key.row(), key.live());
+        return new Outcome.Deleted(entryChanges.revision(), ended.size(), previous);
+    }
+
+    private record Ended(Bytes row, VersionRow live) {}
+
+    private Outcome read(Query query) {
+        var collector = new QueryCollector(query, budget);
+        visit(query.keys(), collector);
+        return collector.outcome(entryChanges.revision());
+    }
+
+    private Outcome txn(Command.Txn txn) {
+        boolean holds = true;
+        for (Compare compare : txn.compares()) holds = holds && holds(compare);
+        List<Outcome> results = new ArrayList<>();
+        for (Operation operation : holds ? txn.success() : txn.failure()) {
+            if (budget.rejection().isPresent()) break;
+            results.add(executeOperation(operation));
+        }
+        return new Outcome.Txn(
+                entryChanges.revision(),
+                holds ? Outcome.Branch.SUCCESS : Outcome.Branch.FAILURE,
+                results);
+    }
+
+    private boolean holds(Compare compare) {
+        boolean[] all = {true};
+        boolean[] any = {false};
+        visit(
+                compare.keys(),
+                (_, live) -> {
+                    any[0] = true;
+                    all[0] = compare.holds(Optional.of(live.version()));
+                    return all[0];
+                });
+        return any[0] ? all[0] : compare.holds(Optional.empty());
+    }
+
+    private void visit(Keys keys, EntryChanges.Visitor visitor) {
+        if (budget.rejection().isPresent()) return;
+        if (!keyspaces.isLive(keys.keyspace())) {
+            budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
+            return;
+        }
+        switch (keys) {
+            case Keys.One one -> {
+                Bytes row = RowLayout.latest(one.keyspace(), one.key());
+                entryChanges
+                        .live(row)
+                        .filter(live -> budget.countRead(live.size()))
+                        .ifPresent(live -> visitor.visit(row, live));
+            }
+            case Keys.Range range -> {
+                Bytes from = RowLayout.begin(range.keyspace(), range.start());
+                Bytes to = RowLayout.end(range.keyspace(), range.endOrEmpty());
+                if (from.compareTo(to) >= 0) return;
+                try (StoreView view = views.get()) {
+                    entryChanges.scan(
+                            view,
+                            from,
+                            to,
+                            (row, live) ->
+                                    budget.countKey()
+                                            && budget.countRead(live.size())
+                                            && visitor.visit(row, live));
+                }
+            }
+        }
+    }
+}

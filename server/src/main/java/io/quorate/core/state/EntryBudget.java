@@ -1,0 +1,103 @@
+package io.quorate.core.state;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.state.row.VersionRow;
+
+import java.util.Optional;
+
+/**
+ * Limits what one entry may cost. All replicas count the same. The limit is needed because the loop
+ * does nothing else while it applies an entry, and keeps in memory everything that the entry
+ * deletes and reads.
+ */
+final class EntryBudget {
+
+    private int keysMax;
+    private int keys;
+    private long readMax;
+    private long countRead;
+    private long bytes;
+    private int versions;
+    private long deletedKeyBytesMax;
+    private long deletedKeyBytes;
+    private Optional<Rejection> rejection = Optional.empty();
+
+    void begin(ApplyRules rules) {
+        boolean isOfVersion1 = rules == ApplyRules.OF_VERSION_1;
+        keysMax = Limits.ENTRY_KEYS_MAX;
+        keys = 0;
+        readMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_READ_BYTES_MAX;
+        countRead = 0;
+        deletedKeyBytesMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_KEY_BYTES_MAX;
+        deletedKeyBytes = 0;
+        bytes = 0;
+        versions = 0;
+        rejection = Optional.empty();
+    }
+
+    /**
+     * Lowers the number of keys that the entry may read, including those that it has read already.
+     */
+    void limitKeys(int ofKeys) {
+        keysMax = ofKeys;
+    }
+
+    boolean hasKeysLeft() {
+        return keys < keysMax;
+    }
+
+    /** The limit that was exceeded; empty if none was. */
+    Optional<Rejection> rejection() {
+        return rejection;
+    }
+
+    /** Counts one more key of a range. Returns whether the entry may continue. */
+    boolean countKey() {
+        if (++keys > keysMax) {
+            reject(new Rejection.TooManyKeys(keysMax));
+        }
+        return rejection.isEmpty();
+    }
+
+    /**
+     * Counts one more version that is read to be compared, counted or skipped. Returns whether the
+     * entry may continue.
+     */
+    boolean countRead(int size) {
+        countRead += size;
+        if (countRead > readMax) reject(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
+        return rejection.isEmpty();
+    }
+
+    /**
+     * Counts one more version that is held in memory, because the entry supersedes or returns it.
+     * The first may have any size, so a single change is always possible. Returns whether the entry
+     * may continue.
+     */
+    boolean countHeld(int size) {
+        bytes += size;
+        if (++versions > 1 && bytes > Limits.ENTRY_BYTES_MAX) {
+            reject(new Rejection.TooManyBytes(Limits.ENTRY_BYTES_MAX));
+        }
+        return rejection.isEmpty();
+    }
+
+    /**
+     * Counts one more key that the entry removes, with its live version. Returns whether the entry
+     * may continue.
+     */
+    boolean countDeleted(Bytes row, VersionRow live) {
+        deletedKeyBytes += row.size();
+        if (deletedKeyBytes > deletedKeyBytesMax)
+            reject(new Rejection.TooManyBytes(Limits.ENTRY_KEY_BYTES_MAX));
+        return countHeld(live.size());
+    }
+
+    /** Records why the entry is rejected. Only the first reason counts. */
+    void reject(Rejection first) {
+        if (rejection.isEmpty()) rejection = Optional.of(first);
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.core.state;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects the result of a {@link Query}, key by key. If the query sorts, everything that it finds
+ * is in memory and counts towards the entry's budget.
+ */
+final class QueryCollector implements EntryChanges.Visitor {
+
+    private final Query query;
+    private final EntryBudget budget;
+    private final List<KeyVersion> found = new ArrayList<>();
+    private long count;
+    private boolean more;
+
+    QueryCollector(Query query, EntryBudget budget) {
+        this.query = query;
+        this.budget = budget;
+    }
+
+    @Override
+    public boolean visit(Bytes row, VersionRow live) {
+        Version version = live.version();
+        if (!query.filter().holds(version)) return true;
+        if (count == query.limit() && !query.isSorted()) {
+            more = true;
+            return false;
+        }
+        count++;
+        if (query.content() == Query.Content.COUNT) return true;
+        boolean isValueHeld = query.content() == Query.Content.VALUES || isSortedByValue();
+        found.add(
+                new KeyVersion(
+                        RowLayout.key(row),
+                        isValueHeld ? version.copied() : version.withoutValue()));
+        return budget.countHeld(row.size() + (isValueHeld ? live.size() : 0));
+    }
+
+    private boolean isSortedByValue() {
+        return query.order().by() == Selection.SortBy.VALUE;
+    }
+
+    /**
+     * The result, after all keys were visited.
+     *
+     * @param revision the revision that was read
+     */
+    Outcome.Read outcome(long revision) {
+        if (query.isSorted()) sort();
+        if (query.content() == Query.Content.KEYS && isSortedByValue()) {
+            found.replaceAll(each -> new KeyVersion(each.key(), each.version().withoutValue()));
+        }
+        return new Outcome.Read(revision, found, count, more);
+    }
+
+    private void sort() {
+        found.sort(query.order().comparator());
+        if (count <= query.limit()) return;
+        more = true;
+        count = query.limit();
+        found.subList((int) count, found.size()).clear();
+    }
+}

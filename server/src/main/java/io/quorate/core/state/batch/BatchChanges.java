@@ -1,0 +1,122 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.Optional;
+
+/**
+ * The changes of the current batch, before the store has them. Entries see the changes of the
+ * entries before them, and a key that is written many times in a batch costs only one row.
+ */
+public final class BatchChanges implements StateTable {
+
+    private final ChangedRows rows = new ChangedRows();
+    private final BatchCost cost = new BatchCost();
+    private final Store store;
+    private final LatestCache cache;
+    private final EmptyRanges empty;
+    private long committedRevision;
+    private long revision;
+
+    /** Continues from a store at this revision, and keeps the caches of its rows up to date. */
+    public BatchChanges(Store store, LatestCache cache, EmptyRanges empty, long revision) {
+        this.store = store;
+        this.cache = cache;
+        this.empty = empty;
+        this.committedRevision = revision;
+        begin();
+    }
+
+    @Override
+    public void begin() {
+        rows.clear();
+        cost.begin();
+        revision = committedRevision;
+    }
+
+    /** Counts what the entries of the batch have touched. */
+    public BatchCost cost() {
+        return cost;
+    }
+
+    /** The revision after the last batch. */
+    public long committedRevision() {
+        return committedRevision;
+    }
+
+    /** The revision after the earlier entries of this batch. */
+    public long revision() {
+        return revision;
+    }
+
+    /** The next revision. */
+    public long advance() {
+        return ++revision;
+    }
+
+    /** The live row of a key after the earlier entries of this batch. */
+    Optional<VersionRow> latest(Bytes key) {
+        Optional<Optional<VersionRow>> changed = rows.get(key);
+        if (changed.isPresent()) return changed.get();
+        Optional<Bytes> cached = cache.get(key);
+        return (cached.isPresent() ? cached : store.get(ColumnFamily.LATEST, key))
+                .map(VersionRow::whole);
+    }
+
+    /** The changed rows of LATEST. */
+    ChangedRows rows() {
+        return rows;
+    }
+
+    /** Changes a key; an empty value removes it. */
+    void set(Bytes key, Optional<VersionRow> row) {
+        rows.set(key, row);
+    }
+
+    /** Writes the last version of each changed key. */
+    @Override
+    public void write(StoreBatch batch) {
+        for (var row : rows.all().entrySet()) {
+            if (row.getValue().isPresent()) {
+                VersionRow live = row.getValue().get();
+                batch.put(ColumnFamily.LATEST, row.getKey(), live.head(), live.tail(), Bytes.EMPTY);
+            } else {
+                batch.delete(ColumnFamily.LATEST, row.getKey());
+            }
+        }
+    }
+
+    @Override
+    public void commit() {
+        updateCache();
+        fillRanges();
+        committedRevision = revision;
+        rows.clear();
+    }
+
+    private void fillRanges() {
+        if (empty.isEmpty()) return;
+        for (var row : rows.all().entrySet()) {
+            if (row.getValue().isPresent()) empty.markFilled(row.getKey());
+        }
+    }
+
+    private void updateCache() {
+        for (var row : rows.all().entrySet()) {
+            if (row.getValue().isPresent()) {
+                VersionRow live = row.getValue().get();
+                cache.put(row.getKey(), live.head(), live.tail());
+            } else {
+                cache.remove(row.getKey());
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.VersionRow;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The changed rows of LATEST. They are found by key. The live ones are sorted only when a scan
+ * first needs them, because most entries never scan.
+ */
+final class ChangedRows {
+
+    /**
+     * A table that has grown beyond this is replaced, because the time to clear it depends on its
+     * size.
+     */
+    private static final int REUSED_ROWS_MAX = 1_024;
+
+    private Map<Bytes, Optional<VersionRow>> rows = new LinkedHashMap<>();
+    private final NavigableMap<Bytes, VersionRow> live = new TreeMap<>();
+    private boolean isOrdered;
+
+    void clear() {
+        if (rows.size() > REUSED_ROWS_MAX) rows = new LinkedHashMap<>();
+        else rows.clear();
+        live.clear();
+        isOrdered = false;
+    }
+
+    boolean has(Bytes row) {
+        return rows.containsKey(row);
+    }
+
+    /**
+     * The changed row, which is empty if the row was removed; the outer optional is empty if the
+     * row did not change.
+     */
+    Optional<Optional<VersionRow>> get(Bytes row) {
+        return Optional.ofNullable(rows.get(row));
+    }
+
+    /** Changes a row; an empty value removes it. */
+    void set(Bytes row, Optional<VersionRow> made) {
+        rows.put(row, made);
+        if (isOrdered) order(row, made);
+    }
+
+    private void order(Bytes row, Optional<VersionRow> made) {
+        if (made.isPresent()) live.put(row, made.get());
+        else live.remove(row);
+    }
+
+    /** All changed rows, in the order of their first change. */
+    Map<Bytes, Optional<VersionRow>> all() {
+        return rows;
+    }
+
+    /**
+     * The live changed rows between two keys, ascending. Do not change anything while you iterate.
+     */
+    Iterator<Map.Entry<Bytes, VersionRow>> live(EmptyRanges.Span span) {
+        if (!isOrdered) rows.forEach(this::order);
+        isOrdered = true;
+        return live.subMap(span.from(), span.to()).entrySet().iterator();
+    }
+}

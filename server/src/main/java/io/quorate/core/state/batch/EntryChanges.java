@@ -1,0 +1,190 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.VersionChain;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The changes of one entry before they join its batch. The entry's operations see them. If the
+ * entry is refused, they are dropped. All of them get the same revision, and ordinals number them.
+ */
+public final class EntryChanges {
+
+    /** Receives live keys in ascending order. */
+    public interface Visitor {
+        /** Receives a live key, as its row in LATEST. Returns whether to continue. */
+        boolean visit(Bytes row, VersionRow live);
+    }
+
+    /** Learns which changes joined the batch. */
+    public interface Listener {
+
+        /** A change. */
+        void changed(Change change);
+
+        /** An invisible row was removed. This is no change, and has no revision. */
+        void dropped(Bytes row, VersionRow live);
+    }
+
+    /**
+     * What one change does to a key. The rows are decoded once, when the change is created.
+     *
+     * @param row the key's row in LATEST
+     * @param live the live version before the change, if there was one
+     * @param left the version that the change makes; empty for a delete
+     * @param head the fields of the ended version beside its value
+     * @param lease the lease of the new version; 0 for none
+     */
+    public record Change(
+            Bytes row,
+            ChangeId id,
+            Optional<VersionRow> live,
+            Optional<VersionRow> left,
+            Optional<VersionRow.Head> head,
+            long lease) {
+
+        /** The version that the change ends, in the form that the history keeps. */
+        Optional<VersionRow> ended() {
+            return left.isPresent() ? live : live.map(VersionRow::deleted);
+        }
+
+        /** The lease of the version that the change ends; 0 for none. */
+        public long leaseBefore() {
+            return head.map(VersionRow.Head::lease).orElse(0L);
+        }
+    }
+
+    private final BatchChanges batchChanges;
+    private final Listener listener;
+    private final LiveRows liveRows;
+    private final BatchCost cost;
+    private final List<Change> changes = new ArrayList<>();
+    private final Map<Bytes, VersionRow> dropped = new LinkedHashMap<>();
+    private final ChangedRows rows = new ChangedRows();
+
+    /**
+     * @param batchChanges the changes of earlier entries in the batch
+     */
+    public EntryChanges(BatchChanges batchChanges, Listener listener, EmptyRanges empty) {
+        this.batchChanges = batchChanges;
+        this.listener = listener;
+        this.cost = batchChanges.cost();
+        this.liveRows = new LiveRows(empty, batchChanges.rows(), rows, cost);
+    }
+
+    /** Drops all changes, because another entry begins. */
+    public void begin() {
+        changes.clear();
+        dropped.clear();
+        rows.clear();
+        liveRows.begin();
+    }
+
+    /** The revision of the state with these changes. */
+    public long revision() {
+        return changes.isEmpty() ? batchChanges.revision() : batchChanges.revision() + 1;
+    }
+
+    /** The live row of a key. */
+    public Optional<VersionRow> live(Bytes row) {
+        Optional<VersionRow> live = rows.get(row).orElseGet(() -> batchChanges.latest(row));
+        cost.countRow(row.size() + live.map(VersionRow::size).orElse(0));
+        return live;
+    }
+
+    /** Visits the live rows of a range of LATEST. */
+    public void scan(StoreView view, Bytes from, Bytes to, Visitor visitor) {
+        liveRows.visit(view, new EmptyRanges.Span(from, to), visitor);
+    }
+
+    /** Puts a value. The caller passes the live row that it supersedes. */
+    public void put(Bytes row, Optional<VersionRow> live, Bytes value, long lease) {
+        ChangeId id = next();
+        Optional<VersionRow.Head> head = live.map(VersionRow::readHead);
+        VersionRow made =
+                head.isPresent()
+                        ? VersionRow.after(head.get(), id, value, lease)
+                        : VersionRow.created(id, value, lease);
+        add(new Change(row, id, live, Optional.of(made), head, lease));
+    }
+
+    /** Removes a key. The caller passes its live row. */
+    public void delete(Bytes row, VersionRow live) {
+        var head = Optional.of(live.deleted().readHead());
+        add(new Change(row, next(), Optional.of(live), Optional.empty(), head, 0));
+    }
+
+    /** Removes a row that no client can see any more. */
+    public void drop(Bytes row, VersionRow live) {
+        dropped.put(row, live);
+    }
+
+    /** What is changed so far, in the order of the ordinals. */
+    public List<Change> changes() {
+        return changes;
+    }
+
+    private ChangeId next() {
+        return new ChangeId(batchChanges.revision() + 1, changes.size());
+    }
+
+    private void add(Change change) {
+        changes.add(change);
+        rows.set(change.row(), change.left());
+    }
+
+    /** Adds the {@link #drop}ped rows to the batch. */
+    public void commitDropped() {
+        dropped.forEach(
+                (row, live) -> {
+                    batchChanges.set(row, Optional.empty());
+                    listener.dropped(row, live);
+                });
+    }
+
+    /** Adds the changes to the batch. */
+    public void commit(StoreBatch batch) {
+        if (changes.isEmpty()) return;
+        batchChanges.advance();
+        Set<Bytes> indexed = new LinkedHashSet<>();
+        for (Change change : changes) {
+            if (change.ended().isPresent()) {
+                supersede(batch, change, change.ended().get(), indexed);
+            } else {
+                batch.put(ColumnFamily.CHANGES, RowLayout.change(change.id()), change.row());
+            }
+            batchChanges.set(change.row(), change.left());
+            listener.changed(change);
+        }
+    }
+
+    /**
+     * Stores a version that a change ends, and an index row in HISTORY that points to it if one is
+     * due. If one entry changes a key several times, only the first such row leads to everything
+     * before.
+     */
+    private static void supersede(
+            StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {
+        Bytes row = change.row();
+        ChangeId id = change.id();
+        batch.put(ColumnFamily.CHANGES, RowLayout.change(id), row, ended.head(), ended.tail());
+        if (!VersionChain.isIndexed(change.head().orElseThrow()) || !indexed.add(row)) return;
+        Bytes indexValue = RowLayout.ordinal(id.ordinal());
+        batch.put(ColumnFamily.HISTORY, RowLayout.historyKeyOf(row, id.revision()), indexValue);
+    }
+}

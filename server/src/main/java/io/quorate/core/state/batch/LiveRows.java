@@ -1,0 +1,99 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.EmptyRanges.Span;
+import io.quorate.core.state.row.StoredRowIterator;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreView;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The live rows of LATEST as one entry sees them, with layers of changes above the store. Each row
+ * comes from the last layer that changed it.
+ */
+final class LiveRows {
+
+    private final EmptyRanges empty;
+    private final ChangedRows ofBatch;
+    private final ChangedRows ofEntry;
+    private final BatchCost cost;
+    private final EmptyRanges skippedInStore = new EmptyRanges(ColumnFamily.LATEST);
+    private final EmptyRanges skippedInBatch = new EmptyRanges(ColumnFamily.LATEST);
+    private Optional<StoredRowIterator<VersionRow>> stored = Optional.empty();
+
+    /**
+     * @param empty where the store has no rows
+     * @param ofBatch the changes of the earlier entries in the batch
+     * @param ofEntry the changes of this entry
+     */
+    LiveRows(EmptyRanges empty, ChangedRows ofBatch, ChangedRows ofEntry, BatchCost cost) {
+        this.empty = empty;
+        this.ofBatch = ofBatch;
+        this.ofEntry = ofEntry;
+        this.cost = cost;
+    }
+
+    /** Begins another entry. A hidden row is sure to stay hidden only within one entry. */
+    void begin() {
+        skippedInStore.clear();
+        skippedInBatch.clear();
+    }
+
+    /** Visits the rows of a range, ascending, until the visitor stops. */
+    void visit(StoreView view, Span range, EntryChanges.Visitor visitor) {
+        List<ScanLayer> layers = layers(view, range);
+        try {
+            for (var first = first(layers); first.isPresent(); first = first(layers)) {
+                var row = first.get().step();
+                if (row.isPresent() && !visitor.visit(row.get().getKey(), row.get().getValue())) {
+                    layers.forEach(ScanLayer::stop);
+                    return;
+                }
+            }
+        } finally {
+            closeStored();
+        }
+    }
+
+    private List<ScanLayer> layers(StoreView view, Span range) {
+        // The entry's own layer still grows, so a scan keeps no notes on it.
+        var discarded = new EmptyRanges(ColumnFamily.LATEST);
+        Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
+        return List.of(
+                new ScanLayer(range, ofEntry::live, _ -> false, discarded, cost),
+                new ScanLayer(range, ofBatch::live, ofEntry::has, skippedInBatch, cost),
+                new ScanLayer(range, span -> open(view, span), isChanged, skippedInStore, cost));
+    }
+
+    private StoredRowIterator<VersionRow> open(StoreView view, Span span) {
+        closeStored();
+        var rows =
+                new StoredRowIterator<>(
+                        view, empty, span.from(), span.to(), cost, VersionRow::whole);
+        stored = Optional.of(rows);
+        return rows;
+    }
+
+    private void closeStored() {
+        stored.ifPresent(StoredRowIterator::close);
+        stored = Optional.empty();
+    }
+
+    /** The layer that may have the lowest row. No two layers have the same row. */
+    private static Optional<ScanLayer> first(List<ScanLayer> layers) {
+        Optional<ScanLayer> first = Optional.empty();
+        for (ScanLayer layer : layers) {
+            if (layer.isExhausted()) continue;
+            if (first.isEmpty() || layer.lowest().compareTo(first.get().lowest()) < 0) {
+                first = Optional.of(layer);
+            }
+        }
+        return first;
+    }
+}

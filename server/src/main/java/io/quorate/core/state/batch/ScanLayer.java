@@ -1,0 +1,100 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.EmptyRanges.Span;
+import io.quorate.core.state.row.VersionRow;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The rows of one layer of {@link LiveRows} that no later layer has changed, during one scan.
+ *
+ * <p>A scan also reads rows that it never returns, and that the entry's {@code EntryBudget}
+ * therefore does not count: those that a later layer hides, and the one after the place where it
+ * stops. So it notes where it has read them, and later scans of the same entry do not read them
+ * again.
+ */
+final class ScanLayer {
+
+    private final Function<Span, Iterator<Map.Entry<Bytes, VersionRow>>> source;
+    private final Predicate<Bytes> isChangedLater;
+    private final EmptyRanges skipped;
+    private final BatchCost cost;
+    private final ArrayDeque<Span> spans;
+    private Optional<Iterator<Map.Entry<Bytes, VersionRow>>> rows = Optional.empty();
+    private Optional<Map.Entry<Bytes, VersionRow>> lookahead = Optional.empty();
+
+    /** Where the search for the next row begins, or began. */
+    private Bytes from;
+
+    /**
+     * @param source opens the layer's rows in a span
+     * @param skipped where earlier scans of this entry found nothing to return
+     */
+    ScanLayer(
+            Span range,
+            Function<Span, Iterator<Map.Entry<Bytes, VersionRow>>> source,
+            Predicate<Bytes> isChangedLater,
+            EmptyRanges skipped,
+            BatchCost cost) {
+        this.source = source;
+        this.isChangedLater = isChangedLater;
+        this.skipped = skipped;
+        this.cost = cost;
+        this.spans = new ArrayDeque<>(skipped.spansToScan(range.from(), range.to()));
+        this.from = spans.isEmpty() ? range.to() : spans.peek().from();
+    }
+
+    boolean isExhausted() {
+        return spans.isEmpty();
+    }
+
+    /** No further row of this layer is lower than this. */
+    Bytes lowest() {
+        return lookahead.isPresent() ? lookahead.get().getKey() : from;
+    }
+
+    /**
+     * Takes the row at {@link #lowest} if it is known. Otherwise only searches for the next one.
+     */
+    Optional<Map.Entry<Bytes, VersionRow>> step() {
+        var taken = lookahead;
+        lookahead = Optional.empty();
+        if (taken.isPresent()) from = EmptyRanges.successor(taken.get().getKey());
+        else search(spans.element());
+        return taken;
+    }
+
+    private void search(Span span) {
+        if (rows.isEmpty()) rows = Optional.of(source.apply(span));
+        long hidden = 0;
+        while (lookahead.isEmpty() && rows.get().hasNext()) {
+            var next = rows.get().next();
+            cost.countRow(size(next));
+            if (isChangedLater.test(next.getKey())) hidden += BatchCost.asTombstones(size(next));
+            else lookahead = Optional.of(next);
+        }
+        skipped.markEmpty(from, lookahead.isPresent() ? lowest() : span.to(), hidden);
+        if (lookahead.isPresent()) return;
+        rows = Optional.empty();
+        spans.remove();
+        if (!isExhausted()) from = spans.element().from();
+    }
+
+    /** Ends the scan before the end of its range. */
+    void stop() {
+        lookahead.ifPresent(
+                row -> skipped.markEmpty(from, row.getKey(), BatchCost.asTombstones(size(row))));
+    }
+
+    private static int size(Map.Entry<Bytes, VersionRow> row) {
+        return row.getKey().size() + row.getValue().size();
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.core.state.batch;
+
+import io.quorate.core.state.mvcc.KeyEvent;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Buffers the changes of the last batch for watches. Nothing is buffered while there are no
+ * watches.
+ */
+public final class WatchEventBuffer {
+
+    private final List<KeyEvent> events = new ArrayList<>();
+    private boolean isEnabled;
+
+    /** Buffers changes from now on. This costs a copy of each change. */
+    public void enable() {
+        isEnabled = true;
+    }
+
+    /** Stops buffering changes. */
+    public void disable() {
+        isEnabled = false;
+        clear();
+    }
+
+    /** Drops the changes of the last batch. */
+    public void clear() {
+        events.clear();
+    }
+
+    public void add(EntryChanges.Change change) {
+        if (!isEnabled) return;
+        events.add(KeyEvent.copyOf(change.id(), change.row(), change.ended(), change.left()));
+    }
+
+    /** The changes of the last batch, in their order, if they are buffered. */
+    public List<KeyEvent> all() {
+        return List.copyOf(events);
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorate.core.state.digest;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.Arrays;
+
+/**
+ * Defines which rows the digest covers. It covers all of LATEST. In META it covers the rows that
+ * entries alone determine and that later outcomes depend on: members, epoch, time of the log,
+ * clients with their cached outcomes, leases with their attached keys, keyspaces, the directory,
+ * and the cluster's version. It does not cover history, because each node removes old history at
+ * its own pace. Nor does it cover the applied index, which a report names beside the digest.
+ */
+public final class DigestCoverage {
+
+    /** The row of {@link ColumnFamily#META} with the digest. */
+    static final Bytes KEY = Bytes.utf8("d");
+
+    private static final String META_LETTERS = "mtecolksvg";
+
+    private static final Bytes AFTER_ALL = afterAll();
+
+    private DigestCoverage() {}
+
+    private static Bytes afterAll() {
+        byte[] high = new byte[64];
+        Arrays.fill(high, (byte) 0xFF);
+        return Bytes.wrap(high);
+    }
+
+    /** Whether the digest covers a row of META. */
+    static boolean covers(Bytes metaKey) {
+        return !metaKey.isEmpty() && META_LETTERS.indexOf(metaKey.at(0)) >= 0;
+    }
+
+    /** All rows of a family, covered or not. */
+    public static StoreCursor rows(StoreView view, ColumnFamily family) {
+        return view.cursor(family, Bytes.EMPTY, AFTER_ALL);
+    }
+
+    /**
+     * Computes the digest of a store that an older release wrote without one, from all its rows.
+     * Nothing else may write to the store at the same time.
+     *
+     * @return false if the store cannot take the digest now
+     */
+    public static boolean computeIfMissing(Store store) {
+        boolean isNew = store.get(ColumnFamily.META, RowLayout.APPLIED_KEY).isEmpty();
+        if (isNew || store.get(ColumnFamily.META, KEY).isPresent()) return true;
+        Digest digest;
+        try (var scan = new DigestScan(store.view())) {
+            while (scan.readMore(Long.MAX_VALUE)) {}
+            digest = scan.digest();
+        }
+        StoreBatch batch = store.batch();
+        batch.put(ColumnFamily.META, KEY, digest.encode());
+        batch.put(
+                ColumnFamily.META,
+                RowLayout.FORMAT_KEY,
+                RowLayout.format(RowLayout.FORMAT_OF_VERSION_1));
+        return store.write(batch);
+    }
+}

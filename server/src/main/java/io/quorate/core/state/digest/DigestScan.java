@@ -1,0 +1,79 @@
+package io.quorate.core.state.digest;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Computes the digest of a store's content from its rows, step by step, to detect corruption. One
+ * thread at a time may use it, and any thread may.
+ */
+public final class DigestScan implements AutoCloseable {
+
+    private final StoreView view;
+    private final RowHash hash = new RowHash();
+    private final ArrayDeque<ColumnFamily> left =
+            new ArrayDeque<>(List.of(ColumnFamily.LATEST, ColumnFamily.META));
+    private StoreCursor rows;
+    private Digest digest = Digest.NOTHING;
+    private long bytes;
+
+    /** Creates a scan of a view, which it closes with itself. */
+    public DigestScan(StoreView view) {
+        this.view = view;
+        this.rows = DigestCoverage.rows(view, left.peek());
+    }
+
+    /**
+     * Reads more rows.
+     *
+     * @param bytesMax about how many bytes to read
+     * @return whether there are more rows
+     */
+    public boolean readMore(long bytesMax) {
+        long began = bytes;
+        while (bytes - began < bytesMax) {
+            if (!rows.isValid()) return nextFamily();
+            read();
+            rows.next();
+        }
+        return true;
+    }
+
+    private boolean nextFamily() {
+        if (left.size() == 1) return false;
+        left.poll();
+        rows.close();
+        rows = DigestCoverage.rows(view, left.peek());
+        return true;
+    }
+
+    private void read() {
+        Bytes key = rows.key();
+        Bytes value = rows.value();
+        bytes += key.size() + value.size();
+        if (left.peek() == ColumnFamily.META && !DigestCoverage.covers(key)) return;
+        digest = digest.plus(hash.of(left.peek(), key, value, Bytes.EMPTY));
+    }
+
+    /** The digest of the rows that were read so far. */
+    public Digest digest() {
+        return digest;
+    }
+
+    /** How many bytes were read so far. */
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        view.close();
+    }
+}

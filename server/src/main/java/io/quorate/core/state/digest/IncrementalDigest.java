@@ -1,0 +1,120 @@
+package io.quorate.core.state.digest;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Digest;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The digest of the live state, updated incrementally with every change, to detect corruption and
+ * divergence. It is a row of META, written in the same batch as the rows that it counts. {@link
+ * DigestCoverage} says which rows these are.
+ */
+public final class IncrementalDigest implements StateTable {
+
+    /** How many rows are cached: enough for the time, and for the busy keyspaces. */
+    private static final int CACHED_ROWS_MAX = 256;
+
+    private final RowHash hash = new RowHash();
+    private Digest committed;
+    private Digest pending;
+    private final Store store;
+
+    /**
+     * Rows as earlier batches have {@link #set} them, so that each batch need not read them again.
+     */
+    private final Map<Bytes, Optional<Bytes>> cachedRows = new LinkedHashMap<>();
+
+    private final Map<Bytes, Optional<Bytes>> setInBatch = new LinkedHashMap<>();
+
+    /**
+     * Creates the digest of a store. If an older release wrote the store, {@link
+     * DigestCoverage#computeIfMissing} has to run first.
+     */
+    public IncrementalDigest(Store store) {
+        Optional<Bytes> row = store.get(ColumnFamily.META, DigestCoverage.KEY);
+        InvariantViolation.require(
+                row.isPresent() || store.get(ColumnFamily.META, RowLayout.APPLIED_KEY).isEmpty(),
+                "a state has no digest");
+        committed = row.map(Digest::decode).orElse(Digest.NOTHING);
+        this.store = store;
+        begin();
+    }
+
+    /** The digest after the last batch. */
+    public Digest digest() {
+        return committed;
+    }
+
+    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
+    @Override
+    public void begin() {
+        pending = committed;
+        setInBatch.clear();
+    }
+
+    /** Counts a new or removed live version of a key. */
+    public void changed(Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {
+        if (before.isPresent()) pending = pending.minus(of(row, before.get()));
+        if (after.isPresent()) pending = pending.plus(of(row, after.get()));
+    }
+
+    private Digest of(Bytes row, VersionRow version) {
+        return hash.of(ColumnFamily.LATEST, row, version.head(), version.tail());
+    }
+
+    /** Counts a new, changed or removed row of META. */
+    public void replaced(Bytes key, Optional<Bytes> before, Optional<Bytes> after) {
+        if (before.isPresent()) pending = pending.minus(of(key, before.get()));
+        if (after.isPresent()) pending = pending.plus(of(key, after.get()));
+    }
+
+    private Digest of(Bytes key, Bytes value) {
+        return hash.of(ColumnFamily.META, key, value, Bytes.EMPTY);
+    }
+
+    /** Writes and counts a row of META. */
+    public void put(StoreBatch batch, Bytes key, Bytes value) {
+        set(batch, key, Optional.of(value));
+    }
+
+    /** Removes such a row. */
+    public void delete(StoreBatch batch, Bytes key) {
+        set(batch, key, Optional.empty());
+    }
+
+    /** Writes or removes a row, at most once in a batch. Nothing else may change it. */
+    public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
+        replaced(
+                key,
+                cachedRows.containsKey(key)
+                        ? cachedRows.get(key)
+                        : store.get(ColumnFamily.META, key),
+                value);
+        setInBatch.put(key, value);
+        if (value.isPresent()) batch.put(ColumnFamily.META, key, value.get());
+        else batch.delete(ColumnFamily.META, key);
+    }
+
+    @Override
+    public void write(StoreBatch batch) {
+        batch.put(ColumnFamily.META, DigestCoverage.KEY, pending.encode());
+    }
+
+    /** Called when the store has written the batch. */
+    @Override
+    public void commit() {
+        committed = pending;
+        cachedRows.putAll(setInBatch);
+        if (cachedRows.size() > CACHED_ROWS_MAX) cachedRows.clear();
+    }
+}

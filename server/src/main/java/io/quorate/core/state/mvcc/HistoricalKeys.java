@@ -1,0 +1,94 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.Optional;
+
+/**
+ * The keys of a range that were live at a past revision. It merges LATEST and HISTORY in the order
+ * of keys. If the latest version of a key is old enough, it is the result. Otherwise the search
+ * begins at the nearest row of HISTORY ({@link VersionChain}).
+ */
+final class HistoricalKeys implements RangeCursor.Keys {
+
+    private final StoreView view;
+    private final StoreCursor latest;
+    private final StoreCursor history;
+    private final long revision;
+
+    HistoricalKeys(StoreView view, StoreCursor latest, StoreCursor history, long revision) {
+        this.view = view;
+        this.latest = latest;
+        this.history = history;
+        this.revision = revision;
+    }
+
+    @Override
+    public Optional<KeyVersion> next() {
+        while (latest.isValid() || history.isValid()) {
+            Bytes key = nextKey();
+            Optional<Bytes> row = advanceLatest(key);
+            Optional<ChangeId> indexed = advanceHistory(key);
+            Optional<Version> version = version(row, indexed);
+            if (version.isPresent()) {
+                return Optional.of(new KeyVersion(RowLayout.key(key), version.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Version> version(Optional<Bytes> row, Optional<ChangeId> indexed) {
+        Optional<ChangeId> last = row.map(live -> VersionRow.headOf(live).change());
+        if (last.isPresent() && last.get().revision() <= revision) {
+            return row.map(VersionRow::decode);
+        }
+        return indexed.or(() -> last)
+                .flatMap(change -> VersionChain.versionAt(view, change, revision));
+    }
+
+    private Bytes nextKey() {
+        if (!history.isValid()) return latest.key();
+        Bytes past = RowLayout.latestOf(history.key());
+        if (!latest.isValid()) return past;
+        Bytes live = latest.key();
+        return live.compareTo(past) <= 0 ? live : past;
+    }
+
+    /** Moves past the key in LATEST, and returns its row there. */
+    private Optional<Bytes> advanceLatest(Bytes key) {
+        if (!latest.isValid() || !latest.key().equals(key)) return Optional.empty();
+        Bytes row = latest.value();
+        latest.next();
+        return Optional.of(row);
+    }
+
+    /** Moves past the key in HISTORY, and returns its first change there after the revision. */
+    private Optional<ChangeId> advanceHistory(Bytes key) {
+        if (!isInHistory(key)) return Optional.empty();
+        if (RowLayout.supersedingRevision(history.key()) <= revision) {
+            history.seek(RowLayout.historyKeyOf(key, revision + 1));
+            if (!isInHistory(key)) return Optional.empty();
+        }
+        ChangeId indexed = RowLayout.changeOf(history.key(), history.value());
+        history.next();
+        if (isInHistory(key)) history.seek(RowLayout.historyKeyOf(key, Long.MAX_VALUE));
+        return Optional.of(indexed);
+    }
+
+    private boolean isInHistory(Bytes key) {
+        return history.isValid() && RowLayout.latestOf(history.key()).equals(key);
+    }
+
+    @Override
+    public void close() {
+        latest.close();
+        history.close();
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+
+import java.util.Optional;
+
+/**
+ * A watch event: what one change did to a key.
+ *
+ * @param change identifies the change
+ * @param row the key's row in LATEST
+ * @param version the version that a put made; empty for a delete
+ * @param previous the version that the change ended; empty if the key did not exist, or if the
+ *     watch does not want it
+ */
+public record KeyEvent(
+        ChangeId change, Bytes row, Optional<Version> version, Optional<Version> previous) {
+
+    /** The size of an event in memory beside its key and values, in bytes. */
+    public static final int OVERHEAD_BYTES = 64;
+
+    /**
+     * Copies a change into an event that may be kept. A copy is needed because the rows share
+     * arrays with the cache and with the entries' messages.
+     *
+     * @param before the version that the change ended
+     * @param after the version that the change made; empty for a delete
+     */
+    public static KeyEvent copyOf(
+            ChangeId change, Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {
+        return new KeyEvent(
+                change,
+                Bytes.wrap(row.toArray()),
+                after.map(made -> made.version().copied()),
+                before.map(ended -> ended.version().copied()));
+    }
+
+    /** The key. */
+    public Bytes key() {
+        return RowLayout.key(row);
+    }
+
+    /** Whether it was a delete. */
+    public boolean isDelete() {
+        return version.isEmpty();
+    }
+
+    /** The same event without the version that the change ended. */
+    KeyEvent withoutPrevious() {
+        return previous.isEmpty() ? this : new KeyEvent(change, row, version, Optional.empty());
+    }
+
+    /** The event's share of a page's size, in bytes. */
+    public int bytes() {
+        return OVERHEAD_BYTES + row.size() + valueBytes(version) + valueBytes(previous);
+    }
+
+    private static int valueBytes(Optional<Version> version) {
+        return version.map(each -> each.value().size()).orElse(0);
+    }
+}

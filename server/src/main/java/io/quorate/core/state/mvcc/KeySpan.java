@@ -1,0 +1,50 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.RowLayout;
+
+/**
+ * One key or a range of keys in one keyspace. Spans are ordered by the keys' rows in LATEST, across
+ * all keyspaces.
+ *
+ * @param from the first row of the span
+ * @param to the first row after the span
+ */
+public record KeySpan(Bytes from, Bytes to) {
+
+    /** One key. */
+    public static KeySpan ofKey(int keyspace, Bytes key) {
+        Bytes row = RowLayout.latest(keyspace, key);
+        byte[] behind = new byte[row.size() + 1];
+        System.arraycopy(row.array(), row.arrayOffset(), behind, 0, row.size());
+        return new KeySpan(row, Bytes.wrap(behind));
+    }
+
+    /**
+     * A range.
+     *
+     * @param start the first key; empty for the keyspace's first
+     * @param endOrEmpty the key after the range; empty for no end
+     */
+    public static KeySpan ofRange(int keyspace, Bytes start, Bytes endOrEmpty) {
+        return new KeySpan(RowLayout.begin(keyspace, start), RowLayout.end(keyspace, endOrEmpty));
+    }
+
+    /** The keyspace that it is in. */
+    public int keyspace() {
+        return RowLayout.keyspace(from);
+    }
+
+    /** Whether the span contains a key, given as its row in LATEST. */
+    public boolean contains(Bytes row) {
+        return from.compareTo(row) <= 0 && row.compareTo(to) < 0;
+    }
+
+    /**
+     * Whether the span holds a single key. No row is a prefix of another, so no other row lies
+     * between the bounds of such a span.
+     */
+    public boolean isOneKey() {
+        return to.size() == from.size() + 1 && to.at(from.size()) == 0 && to.startsWith(from);
+    }
+}

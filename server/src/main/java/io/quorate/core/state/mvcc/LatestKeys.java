@@ -1,0 +1,31 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.StoreCursor;
+
+import java.util.Optional;
+
+/** The live keys of a range: a scan of LATEST. */
+final class LatestKeys implements RangeCursor.Keys {
+
+    private final StoreCursor latest;
+
+    LatestKeys(StoreCursor latest) {
+        this.latest = latest;
+    }
+
+    @Override
+    public Optional<KeyVersion> next() {
+        if (!latest.isValid()) return Optional.empty();
+        var found = new KeyVersion(RowLayout.key(latest.key()), VersionRow.decode(latest.value()));
+        latest.next();
+        return Optional.of(found);
+    }
+
+    @Override
+    public void close() {
+        latest.close();
+    }
+}

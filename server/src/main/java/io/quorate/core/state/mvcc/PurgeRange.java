@@ -1,0 +1,20 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreBatch;
+
+/**
+ * A range of changes to which no row of HISTORY leads any more.
+ *
+ * @param from the first change
+ * @param to the change after the last one
+ */
+public record PurgeRange(ChangeId from, ChangeId to) implements PurgeRows {
+
+    @Override
+    public void remove(StoreBatch batch) {
+        batch.deleteRange(ColumnFamily.CHANGES, RowLayout.change(from), RowLayout.change(to));
+    }
+}

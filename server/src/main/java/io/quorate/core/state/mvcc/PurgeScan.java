@@ -1,0 +1,62 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the compacted history to purge: the rows below the floor (the compacted revision), a
+ * bounded number at a time. No request can reach these rows, so each replica removes them at its
+ * own pace.
+ *
+ * <p>The walk over CHANGES finds the rows of HISTORY that lead to each change. It removes those
+ * first, page by page. Then it removes many pages of CHANGES as one range. So the first row that is
+ * left in CHANGES records the progress, even after a crash and in a snapshot, and it does no harm
+ * to remove a page twice. The changes of the floor itself stay, because a watch may begin there.
+ * Reads at or above the floor follow chains of versions ({@link VersionChain}) that never lead
+ * below it.
+ */
+final class PurgeScan {
+
+    private PurgeScan() {}
+
+    /**
+     * Finds the next rows to remove.
+     *
+     * @param from where the last page ended
+     * @param floor the first revision whose changes stay
+     * @param rowsMax the limit on the number of changes
+     */
+    static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
+        List<Bytes> indexRows = new ArrayList<>();
+        int rows = 0;
+        ChangeId end = ChangeId.first(floor);
+        try (StoreCursor changes =
+                view.cursor(ColumnFamily.CHANGES, RowLayout.change(from), RowLayout.change(end))) {
+            for (; changes.isValid(); changes.next()) {
+                ChangeId change = RowLayout.changeId(changes.key());
+                if (rows == rowsMax) return new PurgePage(change, indexRows, rows);
+                rows++;
+                indexRow(change, changes.value()).ifPresent(indexRows::add);
+            }
+        }
+        return new PurgePage(end, indexRows, rows);
+    }
+
+    /** The index row in HISTORY that points to a change, if there is one. */
+    private static Optional<Bytes> indexRow(ChangeId change, Bytes value) {
+        Bytes superseded = RowLayout.supersededVersion(value);
+        if (superseded.isEmpty() || !VersionChain.isIndexed(VersionRow.headOf(superseded))) {
+            return Optional.empty();
+        }
+        return Optional.of(RowLayout.historyKeyOf(RowLayout.changedKey(value), change.revision()));
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorate.core.state.mvcc;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.Optional;
+
+/**
+ * Finds the version that a key had at a past revision (MVCC). A row of CHANGES has the version that
+ * the change superseded, and each version names the change that made it. So there is a chain from a
+ * key's latest version back to its creation. HISTORY leads into the chain at every {@link
+ * #STRIDE}th version and at each delete, so no walk is longer than that.
+ *
+ * <p>The index has so few rows because they are the expensive ones. Rows of CHANGES are always
+ * appended at the end. Rows of HISTORY come in the random order of keys, and each costs a search
+ * through cold memory and takes part in many compactions. The result is a skip list with two
+ * levels, after Pugh.
+ */
+public final class VersionChain {
+
+    /** The number of versions between two entry points into the chain. */
+    static final int STRIDE = 16;
+
+    private VersionChain() {}
+
+    /** Whether HISTORY has a row for a version that is being superseded. */
+    public static boolean isIndexed(VersionRow.Head superseded) {
+        return superseded.deleted() || superseded.version() % STRIDE == 0;
+    }
+
+    /**
+     * The version that a key had at a revision.
+     *
+     * @param change the first change of the key after the revision, or any later one with no delete
+     *     in between
+     */
+    static Optional<Version> versionAt(StoreView view, ChangeId change, long revision) {
+        ChangeId at = change;
+        for (int steps = 0; steps <= STRIDE; steps++) {
+            Bytes superseded = superseded(view, at);
+            if (superseded.isEmpty()) return Optional.empty();
+            ChangeId madeBy = VersionRow.headOf(superseded).change();
+            if (madeBy.revision() <= revision) return Optional.of(VersionRow.decode(superseded));
+            at = madeBy;
+        }
+        throw new InvariantViolation("no way into the history near " + change);
+    }
+
+    /**
+     * The version that a change made.
+     *
+     * @param row the changed key's row in LATEST
+     * @param change a put
+     */
+    static Version madeBy(StoreView view, Bytes row, ChangeId change) {
+        Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);
+        Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
+        if (latest.isPresent() && last.get().equals(change)) {
+            return VersionRow.decode(latest.get());
+        }
+        return searchChain(view, nextIndexedChange(view, row, change).or(() -> last), change)
+                .or(() -> supersededInSameEntry(view, row, change))
+                .orElseThrow(
+                        () -> new InvariantViolation("no way into the history near " + change));
+    }
+
+    /** The version that a change made, if it is in the chain near a later change. */
+    private static Optional<Version> searchChain(
+            StoreView view, Optional<ChangeId> later, ChangeId change) {
+        Optional<ChangeId> at = later;
+        for (int steps = 0; steps <= STRIDE && at.isPresent(); steps++) {
+            Bytes superseded = superseded(view, at.get());
+            if (superseded.isEmpty()) return Optional.empty();
+            ChangeId madeBy = VersionRow.headOf(superseded).change();
+            if (madeBy.equals(change)) return Optional.of(VersionRow.decode(superseded));
+            at = Optional.of(madeBy).filter(earlier -> earlier.compareTo(change) > 0);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The version that a change made, if the same entry has superseded it. No index leads there, so
+     * this looks at all later changes of the entry.
+     */
+    private static Optional<Version> supersededInSameEntry(
+            StoreView view, Bytes row, ChangeId change) {
+        Bytes from = RowLayout.change(new ChangeId(change.revision(), change.ordinal() + 1));
+        Bytes to = RowLayout.change(ChangeId.first(change.revision() + 1));
+        try (StoreCursor changes = view.cursor(ColumnFamily.CHANGES, from, to)) {
+            for (; changes.isValid(); changes.next()) {
+                Bytes value = changes.value();
+                if (!RowLayout.changedKey(value).equals(row)) continue;
+                return Optional.of(VersionRow.decode(RowLayout.supersededVersion(value)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The first row of HISTORY after a revision that points into the version chain of a key. */
+    private static Optional<ChangeId> nextIndexedChange(
+            StoreView view, Bytes row, ChangeId change) {
+        Bytes from = RowLayout.historyKeyOf(row, change.revision() + 1);
+        Bytes to = RowLayout.historyKeyOf(row, Long.MAX_VALUE);
+        try (StoreCursor history = view.cursor(ColumnFamily.HISTORY, from, to)) {
+            return history.isValid()
+                    ? Optional.of(RowLayout.changeOf(history.key(), history.value()))
+                    : Optional.empty();
+        }
+    }
+
+    private static Bytes superseded(StoreView view, ChangeId change) {
+        return view.get(ColumnFamily.CHANGES, RowLayout.change(change))
+                .map(RowLayout::supersededVersion)
+                .orElseThrow(
+                        () -> new InvariantViolation("history points to no change: " + change));
+    }
+}

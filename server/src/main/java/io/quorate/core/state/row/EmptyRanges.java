@@ -1,0 +1,118 @@
+package io.quorate.core.state.row;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Remembers ranges of a column family that hold only tombstones and were expensive to scan. A
+ * database has to skip every removed row that it still keeps for an open view. With this cache a
+ * replica skips them only once. The content of the state does not depend on it, so each replica may
+ * remember other ranges.
+ */
+public final class EmptyRanges {
+
+    /** A range with fewer removed rows is not worth remembering. */
+    static final int REMOVED_MIN = StoreCursor.SKIPS_PER_SEEK;
+
+    /** How many ranges are remembered: those with the most removed rows. */
+    private static final int RANGES_MAX = 256;
+
+    /**
+     * @param end the exclusive end of the range
+     * @param removed about how many removed rows a scan need not skip
+     */
+    private record EmptyRange(Bytes end, long removed) {}
+
+    /** A range of rows, without its end. */
+    public record Span(Bytes from, Bytes to) {}
+
+    private final ColumnFamily family;
+    private final NavigableMap<Bytes, EmptyRange> ranges = new TreeMap<>();
+
+    public EmptyRanges(ColumnFamily family) {
+        this.family = family;
+    }
+
+    ColumnFamily family() {
+        return family;
+    }
+
+    public void clear() {
+        ranges.clear();
+    }
+
+    /** Records that a range of the store has no rows. It joins other ranges that it touches. */
+    public void markEmpty(Bytes from, Bytes to, long removed) {
+        if (removed < REMOVED_MIN || from.compareTo(to) >= 0) return;
+        Bytes begin = from;
+        Bytes end = to;
+        long all = removed;
+        for (var other = ranges.floorEntry(to);
+                other != null && other.getValue().end().compareTo(from) >= 0;
+                other = ranges.floorEntry(to)) {
+            ranges.remove(other.getKey());
+            if (other.getKey().compareTo(begin) < 0) begin = other.getKey();
+            if (other.getValue().end().compareTo(end) > 0) end = other.getValue().end();
+            all += other.getValue().removed();
+        }
+        ranges.put(begin, new EmptyRange(end, all));
+        if (ranges.size() > RANGES_MAX) evictSmallest();
+    }
+
+    private void evictSmallest() {
+        var least =
+                Comparator.comparingLong(
+                        (Map.Entry<Bytes, EmptyRange> of) -> of.getValue().removed());
+        ranges.entrySet().stream().min(least).ifPresent(of -> ranges.remove(of.getKey()));
+    }
+
+    /** Records that the store has a row again. */
+    public void markFilled(Bytes row) {
+        var spansToScan = ranges.floorEntry(row);
+        if (spansToScan == null || spansToScan.getValue().end().compareTo(row) <= 0) return;
+        ranges.remove(spansToScan.getKey());
+        long half = spansToScan.getValue().removed() / 2;
+        if (half < REMOVED_MIN) return;
+        if (!spansToScan.getKey().equals(row))
+            ranges.put(spansToScan.getKey(), new EmptyRange(row, half));
+        Bytes successor = successor(row);
+        if (successor.compareTo(spansToScan.getValue().end()) < 0) {
+            ranges.put(successor, new EmptyRange(spansToScan.getValue().end(), half));
+        }
+    }
+
+    public boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
+    /** The parts between two keys that may have rows. */
+    public List<Span> spansToScan(Bytes from, Bytes to) {
+        List<Span> spans = new ArrayList<>();
+        Bytes next = from;
+        var before = ranges.floorEntry(from);
+        if (before != null && before.getValue().end().compareTo(from) > 0) {
+            next = before.getValue().end();
+        }
+        for (var each : ranges.subMap(from, false, to, false).entrySet()) {
+            if (next.compareTo(each.getKey()) < 0) spans.add(new Span(next, each.getKey()));
+            next = each.getValue().end();
+        }
+        if (next.compareTo(to) < 0) spans.add(new Span(next, to));
+        return spans;
+    }
+
+    /** The smallest row key that is greater than this one. */
+    public static Bytes successor(Bytes row) {
+        byte[] to = new byte[row.size() + 1];
+        System.arraycopy(row.array(), row.arrayOffset(), to, 0, row.size());
+        return Bytes.wrap(to);
+    }
+}

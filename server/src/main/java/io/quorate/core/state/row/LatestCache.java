@@ -1,0 +1,63 @@
+package io.quorate.core.state.row;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+
+/**
+ * Caches rows of LATEST that were recently written or read, so that a write need not read the
+ * version that it supersedes. Writes go through it, so it always agrees with the store.
+ *
+ * <p>The caches of a node share their memory, and new rows evict the oldest of any group. One loop
+ * owns them all, but any thread may make {@link #newSharedCache}.
+ */
+public final class LatestCache {
+
+    /** The default size for all groups together. */
+    public static final int BYTES_DEFAULT = 48 << 20;
+
+    private final RowRingBuffer rows;
+
+    /** Assigned at the first use, which is on the loop. */
+    private int owner;
+
+    /** Creates a cache with new memory of about this size. */
+    public LatestCache(int bytes) {
+        this(new RowRingBuffer(bytes));
+    }
+
+    private LatestCache(RowRingBuffer rows) {
+        this.rows = rows;
+    }
+
+    /** An empty cache in the same memory. */
+    public LatestCache newSharedCache() {
+        return new LatestCache(rows);
+    }
+
+    /**
+     * The row of a key. It lies in the shared memory, so copy what you need beyond the next put.
+     */
+    public Optional<Bytes> get(Bytes key) {
+        return rows.get(owner(), key);
+    }
+
+    /** Caches the row of a key, which comes in two parts. */
+    public void put(Bytes key, Bytes rowHead, Bytes rowTail) {
+        rows.put(owner(), key, rowHead, rowTail);
+    }
+
+    public void remove(Bytes key) {
+        rows.remove(owner(), key);
+    }
+
+    /** How many rows the shared memory holds: for tests. */
+    int size() {
+        return rows.size();
+    }
+
+    private int owner() {
+        if (owner == 0) owner = rows.newOwner();
+        return owner;
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Varints;
+
+/**
+ * The rows of registered clients in {@link ColumnFamily#META}: their {@link RegisteredClient}
+ * records, and the outcomes of their changes.
+ */
+public final class ClientRows {
+
+    private static final byte CLIENT = 'c';
+    private static final byte OUTCOME = 'o';
+    private static final int UNORDERED = 1;
+
+    /** The cached outcome of an applied change, with a fingerprint of the change. */
+    record CachedOutcome(long fingerprint, Bytes outcome) {}
+
+    private ClientRows() {}
+
+    /** Where the rows of clients begin. */
+    public static Bytes begin() {
+        return Bytes.wrap(new byte[] {CLIENT});
+    }
+
+    /** The end of the rows of clients. */
+    public static Bytes end() {
+        return Bytes.wrap(new byte[] {CLIENT + 1});
+    }
+
+    /** Where the rows of their outcomes begin. */
+    public static Bytes outcomesBegin() {
+        return Bytes.wrap(new byte[] {OUTCOME});
+    }
+
+    /** The end of the rows of their outcomes. */
+    public static Bytes outcomesEnd() {
+        return Bytes.wrap(new byte[] {OUTCOME + 1});
+    }
+
+    static Bytes key(long client) {
+        byte[] to = new byte[1 + Long.BYTES];
+        to[0] = CLIENT;
+        BigEndian.putLong(to, 1, client);
+        return Bytes.wrap(to);
+    }
+
+    /** The client of a row. */
+    static long client(Bytes key) {
+        return BigEndian.getLong(key, 1);
+    }
+
+    static Bytes outcomeKey(long client, long sequence) {
+        byte[] to = new byte[1 + 2 * Long.BYTES];
+        to[0] = OUTCOME;
+        BigEndian.putLong(to, 1, client);
+        BigEndian.putLong(to, 1 + Long.BYTES, sequence);
+        return Bytes.wrap(to);
+    }
+
+    static Bytes encode(RegisteredClient client) {
+        return new RowWriter(5 * Varints.BYTES_MAX)
+                .unsignedByte(client.order() == Command.Order.ANY ? UNORDERED : 0)
+                .varint(client.ttlNanos())
+                .varint(client.deadline())
+                .varint(client.last())
+                .varint(client.lowest())
+                .done();
+    }
+
+    static RegisteredClient decode(Bytes row) {
+        RowReader reader = new RowReader(row, "a client");
+        int flags = reader.unsignedByte();
+        if (flags > UNORDERED) throw reader.malformed("has the unknown flags " + flags);
+        RegisteredClient client =
+                new RegisteredClient(
+                        flags == UNORDERED ? Command.Order.ANY : Command.Order.BY_SEQUENCE,
+                        reader.varint(),
+                        reader.varint(),
+                        reader.varint(),
+                        reader.varint());
+        reader.end();
+        return client;
+    }
+
+    static Bytes encode(CachedOutcome cached) {
+        byte[] fingerprint = new byte[Long.BYTES];
+        BigEndian.putLong(fingerprint, 0, cached.fingerprint());
+        return new RowWriter(Long.BYTES + cached.outcome().size())
+                .raw(Bytes.wrap(fingerprint))
+                .raw(cached.outcome())
+                .done();
+    }
+
+    static CachedOutcome decodeOutcome(Bytes row) {
+        RowReader reader = new RowReader(row, "a kept outcome");
+        return new CachedOutcome(reader.fixedLong(), reader.rest());
+    }
+}

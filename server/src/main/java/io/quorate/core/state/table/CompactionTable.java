@@ -1,0 +1,159 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The compacted revision, or floor: the first revision that can be read. A compaction moves this
+ * floor at once on all replicas, and each replica removes the older rows later ({@code PurgeScan}).
+ *
+ * <p>Marks tell how old a revision is. A mark says which revision was the newest at a time of the
+ * log, so everything up to that revision is at least as old. Marks are rows of the state, so a new
+ * leader continues with them.
+ */
+public final class CompactionTable implements StateTable {
+
+    /**
+     * The greatest number of marks. If there are more, some are dropped, and history is then kept
+     * longer, not shorter.
+     */
+    static final int MARKS_MAX = 256;
+
+    private long floor;
+    private NavigableMap<Long, Long> marks;
+    private long pendingFloor;
+    private NavigableMap<Long, Long> pendingMarks;
+
+    /** Loads the floor of a store. */
+    public CompactionTable(Store store) {
+        floor =
+                store.get(ColumnFamily.META, RowLayout.COMPACTED_KEY)
+                        .map(RowLayout::compacted)
+                        .orElse(0L);
+        marks =
+                store.get(ColumnFamily.META, RowLayout.MARKS_KEY)
+                        .map(CompactionTable::decode)
+                        .orElseGet(TreeMap::new);
+        begin();
+    }
+
+    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
+    @Override
+    public void begin() {
+        pendingFloor = floor;
+        pendingMarks = marks;
+    }
+
+    /** The first revision that can be read; 0 if history was never compacted. */
+    public long revision() {
+        return floor;
+    }
+
+    /** Describes the marks. The parameter is the newest revision. */
+    public RevisionTimeMarks marks(long revision) {
+        boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
+        if (marks.isEmpty()) {
+            return new RevisionTimeMarks(
+                    hasUnmarkedRevision, OptionalLong.empty(), OptionalLong.empty());
+        }
+        return new RevisionTimeMarks(
+                hasUnmarkedRevision,
+                OptionalLong.of(marks.firstKey()),
+                OptionalLong.of(marks.lastKey()));
+    }
+
+    private static long markedRevision(NavigableMap<Long, Long> marks, long floor) {
+        return marks.isEmpty() ? floor : Math.max(floor, marks.lastEntry().getValue());
+    }
+
+    /** Compacts the history before a revision. */
+    public Outcome compact(Command.Compact compact, long newest) {
+        long to = compact.revision();
+        if (to > newest) return refused(new Rejection.FutureRevision(to, newest));
+        if (to <= pendingFloor) return refused(new Rejection.Compacted(to, pendingFloor));
+        pendingFloor = to;
+        return new Outcome.Compacted(pendingFloor, newest);
+    }
+
+    private static Outcome refused(Rejection objection) {
+        return new Outcome.Refused(objection);
+    }
+
+    /** Compacts the history that is known to be old enough, and marks the current revision. */
+    public Outcome compact(Command.CompactOlder older, long nowNanos, long newest) {
+        NavigableMap<Long, Long> left = new TreeMap<>(pendingMarks);
+        Map.Entry<Long, Long> old = left.floorEntry(nowNanos - older.retentionNanos());
+        if (old != null) {
+            pendingFloor = Math.max(pendingFloor, old.getValue());
+            left.headMap(old.getKey(), true).clear();
+        }
+        if (newest > markedRevision(left, pendingFloor)) left.put(nowNanos, newest);
+        if (left.size() > MARKS_MAX) thinOut(left);
+        pendingMarks = left;
+        return new Outcome.Compacted(pendingFloor, newest);
+    }
+
+    /**
+     * Drops every second mark, but not the newest. A later mark still allows to compact what a
+     * dropped one did.
+     */
+    private static void thinOut(NavigableMap<Long, Long> marks) {
+        boolean isDropped = false;
+        var times = marks.headMap(marks.lastKey(), false).keySet().iterator();
+        while (times.hasNext()) {
+            times.next();
+            isDropped = !isDropped;
+            if (isDropped) times.remove();
+        }
+    }
+
+    /** Writes what the batch changed. */
+    @Override
+    public void write(StoreBatch batch) {
+        if (pendingFloor != floor) {
+            batch.put(
+                    ColumnFamily.META, RowLayout.COMPACTED_KEY, RowLayout.compacted(pendingFloor));
+        }
+        if (pendingMarks != marks)
+            batch.put(ColumnFamily.META, RowLayout.MARKS_KEY, encode(pendingMarks));
+    }
+
+    /** Called when the store has written the batch. */
+    @Override
+    public void commit() {
+        floor = pendingFloor;
+        marks = pendingMarks;
+    }
+
+    private static Bytes encode(NavigableMap<Long, Long> marks) {
+        byte[] to = new byte[marks.size() * 2 * Long.BYTES];
+        int at = 0;
+        for (Map.Entry<Long, Long> mark : marks.entrySet()) {
+            BigEndian.putLong(to, at, mark.getKey());
+            BigEndian.putLong(to, at + Long.BYTES, mark.getValue());
+            at += 2 * Long.BYTES;
+        }
+        return Bytes.wrap(to);
+    }
+
+    private static NavigableMap<Long, Long> decode(Bytes row) {
+        NavigableMap<Long, Long> marks = new TreeMap<>();
+        for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
+            marks.put(BigEndian.getLong(row, at), BigEndian.getLong(row, at + Long.BYTES));
+        }
+        return marks;
+    }
+}

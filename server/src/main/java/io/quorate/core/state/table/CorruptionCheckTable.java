@@ -1,0 +1,143 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.Optional;
+
+/**
+ * The last corruption check: the members' reports on their digests, and the verdict on them. They
+ * are rows of META, which snapshots contain and the digest does not cover.
+ */
+public final class CorruptionCheckTable implements StateTable {
+
+    /** The row with the last {@link Command.CompareDigests}. */
+    private static final Bytes REPORTS_KEY = Bytes.utf8("dr");
+
+    /** The row with the index of that entry. */
+    private static final Bytes COMPARED_AT_KEY = Bytes.utf8("di");
+
+    /** The row with the index of the last such entry after which the states had diverged. */
+    private static final Bytes DIVERGED_AT_KEY = Bytes.utf8("dd");
+
+    /** The row with the last {@link Command.KeepState} of the current divergence. */
+    private static final Bytes CHOSEN_KEY = Bytes.utf8("dk");
+
+    private record Comparison(long at, DigestReports reports, DigestVerdict verdict) {
+        static final Comparison NOTHING = of(0, DigestReports.NONE, false);
+
+        static Comparison of(long at, DigestReports reports, boolean wereDiverged) {
+            return new Comparison(at, reports, DigestVerdict.of(reports, wereDiverged));
+        }
+
+        boolean isDiverged() {
+            return verdict instanceof DigestVerdict.Diverged;
+        }
+    }
+
+    private Comparison committed;
+    private Comparison pending;
+    private Optional<NodeId> committedChosen;
+    private Optional<NodeId> pendingChosen;
+
+    /** Loads the table from a store. */
+    public CorruptionCheckTable(Store store) {
+        long at = index(store, COMPARED_AT_KEY);
+        DigestReports reports =
+                store.get(ColumnFamily.META, REPORTS_KEY)
+                        .map(found -> (Command.CompareDigests) CommandCodec.decode(found))
+                        .map(Command.CompareDigests::reports)
+                        .orElse(DigestReports.NONE);
+        committed = Comparison.of(at, reports, at > 0 && index(store, DIVERGED_AT_KEY) == at);
+        committedChosen =
+                store.get(ColumnFamily.META, CHOSEN_KEY)
+                        .map(found -> ((Command.KeepState) CommandCodec.decode(found)).member());
+        begin();
+    }
+
+    private static long index(Store store, Bytes key) {
+        return store.get(ColumnFamily.META, key).map(RowLayout::index).orElse(0L);
+    }
+
+    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
+    @Override
+    public void begin() {
+        pending = committed;
+        pendingChosen = committedChosen;
+    }
+
+    /** The reports after the last batch. */
+    public DigestReports reports() {
+        return committed.reports();
+    }
+
+    /** The verdict on these reports and the earlier ones. */
+    public DigestVerdict verdict() {
+        return committed.verdict();
+    }
+
+    /** The index of the entry with these reports; 0 if there is none. */
+    public long at() {
+        return committed.at();
+    }
+
+    /** Records the reports of an entry. */
+    public Outcome compare(Command.CompareDigests compare, long index, StoreBatch batch) {
+        pending = Comparison.of(index, compare.reports(), pending.isDiverged());
+        batch.put(ColumnFamily.META, COMPARED_AT_KEY, RowLayout.index(index));
+        batch.put(ColumnFamily.META, REPORTS_KEY, CommandCodec.encode(compare));
+        if (pending.isDiverged())
+            batch.put(ColumnFamily.META, DIVERGED_AT_KEY, RowLayout.index(index));
+        else if (pendingChosen.isPresent()) removeChosen(batch);
+        return new Outcome.Nothing();
+    }
+
+    /** The member whose state the operator keeps in the current divergence. */
+    public Optional<NodeId> chosen() {
+        return committedChosen;
+    }
+
+    /** Records the operator's choice, unless the divergence has ended meanwhile. */
+    public Outcome keep(Command.KeepState keep, StoreBatch batch) {
+        if (pending.isDiverged()) {
+            pendingChosen = Optional.of(keep.member());
+            batch.put(ColumnFamily.META, CHOSEN_KEY, CommandCodec.encode(keep));
+        }
+        return new Outcome.Nothing();
+    }
+
+    private void removeChosen(StoreBatch batch) {
+        pendingChosen = Optional.empty();
+        batch.delete(ColumnFamily.META, CHOSEN_KEY);
+    }
+
+    /** Removes the reports, because their members do not belong to the new group. */
+    public void clear(StoreBatch batch) {
+        pending = Comparison.NOTHING;
+        if (pendingChosen.isPresent()) removeChosen(batch);
+        batch.delete(ColumnFamily.META, COMPARED_AT_KEY);
+        batch.delete(ColumnFamily.META, REPORTS_KEY);
+        batch.delete(ColumnFamily.META, DIVERGED_AT_KEY);
+    }
+
+    /** Writes nothing, because {@link #compare} has already written the rows. */
+    @Override
+    public void write(StoreBatch batch) {}
+
+    /** Called when the store has written the batch. */
+    @Override
+    public void commit() {
+        committed = pending;
+        committedChosen = pendingChosen;
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The {@link Directory} of group 1. It has a row in META once a member has a zone, or a keyspace
+ * lives outside group 1. Such a keyspace is in the {@link KeyspaceTable} too, without keys, so that
+ * names and numbers stay unique.
+ */
+public final class DirectoryTable implements StateTable {
+
+    public static final Bytes KEY = Bytes.utf8("g");
+
+    private final IncrementalDigest digest;
+    private final KeyspaceTable keyspaces;
+    private Directory committed;
+    private Directory pending;
+
+    public DirectoryTable(Store store, IncrementalDigest digest, KeyspaceTable keyspaces) {
+        this.digest = digest;
+        this.keyspaces = keyspaces;
+        committed =
+                store.get(ColumnFamily.META, KEY).map(Directory::decode).orElse(Directory.EMPTY);
+        begin();
+    }
+
+    /** The directory after the last batch. */
+    public Directory committed() {
+        return committed;
+    }
+
+    public Outcome create(Command.CreateRoutedKeyspace command, LongSupplier nextRevision) {
+        if (pending.isFull() && !keyspaces.isTaken(command.keyspace().name())) {
+            return new Outcome.Refused(new Rejection.TooManyGroups(Directory.LOCATIONS_MAX));
+        }
+        Outcome outcome = keyspaces.create(command.keyspace(), nextRevision);
+        if (outcome instanceof Outcome.OfKeyspace created) {
+            pending = pending.with(created.keyspace(), command.route());
+        }
+        return outcome;
+    }
+
+    public Outcome change(Command.ChangeRing command, Members cluster) {
+        pending = pending.after(command, cluster);
+        return new Outcome.Nothing();
+    }
+
+    public Outcome set(Command.SetZones command) {
+        pending = pending.withZones(command.zones());
+        return new Outcome.Nothing();
+    }
+
+    /** Deletes a keyspace, and its location if it has one. */
+    public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
+        pending = pending.without(command.keyspace());
+        return keyspaces.delete(command, nextRevision);
+    }
+
+    @Override
+    public void begin() {
+        pending = committed;
+    }
+
+    @Override
+    public void write(StoreBatch batch) {
+        if (pending.version() != committed.version()) digest.put(batch, KEY, pending.encode());
+    }
+
+    @Override
+    public void commit() {
+        committed = pending;
+    }
+}

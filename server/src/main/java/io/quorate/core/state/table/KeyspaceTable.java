@@ -1,0 +1,321 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Usage;
+import io.quorate.core.state.batch.EntryChanges;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The keyspaces, and how much each holds. Every change updates the counts, in the same batch. No
+ * number is given twice, so a late command for a deleted keyspace never reaches a new one with the
+ * same name.
+ */
+public final class KeyspaceTable implements StateTable {
+
+    private final IncrementalDigest digest;
+    private final NavigableMap<Integer, Keyspace> keyspaces = new TreeMap<>();
+    private final Map<String, Integer> names = new TreeMap<>();
+    private final TreeSet<Integer> deleted = new TreeSet<>();
+
+    /**
+     * A group other than the first ends with its keyspace, so no entries need to remove the rows.
+     */
+    private final boolean keepsDeleted;
+
+    private int last = Keyspaces.DEFAULT;
+
+    private final Map<Integer, Optional<Keyspace>> changed = new LinkedHashMap<>();
+    private final Map<String, Optional<Integer>> changedNames = new LinkedHashMap<>();
+    private int pendingLast;
+
+    private List<Integer> lastDeleted = List.of();
+
+    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    public KeyspaceTable(Store store, IncrementalDigest digest) {
+        this.digest = digest;
+        this.keepsDeleted = InitialState.idBase(store) != 0;
+        try (StoreView view = store.view()) {
+            try (StoreCursor rows =
+                    view.cursor(ColumnFamily.META, KeyspaceRows.begin(), KeyspaceRows.end())) {
+                for (; rows.isValid(); rows.next()) {
+                    set(Keyspace.decode(KeyspaceRows.keyspace(rows.key()), rows.value()));
+                }
+            }
+            if (!keyspaces.containsKey(Keyspaces.DEFAULT)) {
+                set(Keyspace.ofDefault(countUsage(view, Keyspaces.DEFAULT)));
+            }
+        }
+        store.get(ColumnFamily.META, KeyspaceRows.LAST_KEY)
+                .ifPresent(row -> last = KeyspaceRows.last(row));
+        begin();
+    }
+
+    /** Counts what a keyspace holds that has no row yet. */
+    private static Usage countUsage(StoreView view, int keyspace) {
+        Usage usage = Usage.NONE;
+        Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
+        Bytes to = RowLayout.end(keyspace, Bytes.EMPTY);
+        try (StoreCursor rows = view.cursor(ColumnFamily.LATEST, from, to)) {
+            for (; rows.isValid(); rows.next()) {
+                usage = usage.plus(size(rows.key(), VersionRow.whole(rows.value())));
+            }
+        }
+        return usage;
+    }
+
+    private void set(Keyspace keyspace) {
+        keyspaces.put(keyspace.id(), keyspace);
+        if (keyspace.isLive()) names.put(keyspace.name(), keyspace.id());
+        else deleted.add(keyspace.id());
+    }
+
+    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
+    @Override
+    public void begin() {
+        changed.clear();
+        changedNames.clear();
+        pendingLast = last;
+    }
+
+    /** The live keyspaces in the order of their creation. Not to be called during a batch. */
+    public List<Keyspace> all() {
+        return keyspaces.values().stream().filter(Keyspace::isLive).toList();
+    }
+
+    /** The live keyspace with this name. Not to be called during a batch. */
+    public Optional<Keyspace> named(String name) {
+        return Optional.ofNullable(names.get(name)).map(keyspaces::get);
+    }
+
+    /** The keyspaces that the last batch deleted. */
+    public List<Integer> lastDeleted() {
+        return lastDeleted;
+    }
+
+    /** Whether a live keyspace has this number. */
+    public boolean isLive(int id) {
+        return live(id).isPresent();
+    }
+
+    /** Whether a keyspace is deleted and still has its row. Not to be called during a batch. */
+    public boolean isDeleted(int id) {
+        return deleted.contains(id);
+    }
+
+    private Optional<Keyspace> live(int id) {
+        return find(id).filter(Keyspace::isLive);
+    }
+
+    private Optional<Keyspace> find(int id) {
+        Optional<Keyspace> inBatch = changed.get(id);
+        return inBatch == null ? Optional.ofNullable(keyspaces.get(id)) : inBatch;
+    }
+
+    boolean isTaken(String name) {
+        Optional<Integer> inBatch = changedNames.get(name);
+        return inBatch == null ? names.containsKey(name) : inBatch.isPresent();
+    }
+
+    public Outcome create(Command.CreateKeyspace command, LongSupplier nextRevision) {
+        String name = command.name();
+        if (isTaken(name)) return new Outcome.Refused(new Rejection.KeyspaceExists(name));
+        if (count() >= Limits.KEYSPACES_MAX || pendingLast == Integer.MAX_VALUE) {
+            return new Outcome.Refused(new Rejection.TooManyKeyspaces(Limits.KEYSPACES_MAX));
+        }
+        long revision = nextRevision.getAsLong();
+        var keyspace =
+                new Keyspace(
+                        ++pendingLast,
+                        name,
+                        revision,
+                        command.replication(),
+                        command.limits(),
+                        Usage.NONE,
+                        Keyspace.Stage.LIVE);
+        changedNames.put(name, Optional.of(keyspace.id()));
+        return changed(keyspace, revision);
+    }
+
+    /** Counts the keyspaces, including deleted ones that still have rows. */
+    private int count() {
+        int count = keyspaces.size();
+        for (var each : changed.entrySet()) {
+            if (!keyspaces.containsKey(each.getKey())) count++;
+            if (each.getValue().isEmpty()) count--;
+        }
+        return count;
+    }
+
+    public Outcome alter(Command.AlterKeyspace command, LongSupplier nextRevision) {
+        Optional<Keyspace> found = live(command.keyspace());
+        if (found.isEmpty()) return unknown(command.keyspace());
+        Keyspace keyspace = found.get();
+        KeyspaceLimits limits = keyspace.limits().altered(command.limits());
+        return changed(keyspace.with(limits), nextRevision.getAsLong());
+    }
+
+    /**
+     * Deletes a keyspace. From here on no client reaches its keys, and later entries remove them.
+     */
+    Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
+        Optional<Keyspace> found = live(command.keyspace());
+        if (found.isEmpty()) return unknown(command.keyspace());
+        changedNames.put(found.get().name(), Optional.empty());
+        return changed(found.get().deleted(), nextRevision.getAsLong());
+    }
+
+    private Outcome changed(Keyspace keyspace, long revision) {
+        changed.put(keyspace.id(), Optional.of(keyspace));
+        return new Outcome.OfKeyspace(revision, keyspace);
+    }
+
+    private static Outcome unknown(int keyspace) {
+        return new Outcome.Refused(new Rejection.UnknownKeyspace(keyspace));
+    }
+
+    /** Why a value of this size cannot be put; empty if it can. */
+    public Optional<Rejection> whyNotPut(int id, int valueBytes) {
+        Optional<Keyspace> keyspace = live(id);
+        if (keyspace.isEmpty()) return Optional.of(new Rejection.UnknownKeyspace(id));
+        KeyspaceLimits limits = keyspace.get().limits();
+        return limits.isTooLarge(valueBytes)
+                ? Optional.of(new Rejection.ValueTooLarge(limits.valueBytesMax()))
+                : Optional.empty();
+    }
+
+    /**
+     * Checks whether the changed keyspaces have the quota for a command's changes; empty if all
+     * have.
+     */
+    public Optional<Rejection> checkQuota(List<EntryChanges.Change> changes) {
+        Map<Keyspace, Usage> growth = new LinkedHashMap<>();
+        for (EntryChanges.Change change : changes) {
+            Keyspace keyspace = find(RowLayout.keyspace(change.row())).orElseThrow();
+            if (!keyspace.limits().hasQuota()) continue;
+            growth.merge(keyspace, growth(change), Usage::plus);
+        }
+        for (var each : growth.entrySet()) {
+            Keyspace keyspace = each.getKey();
+            Usage before = keyspace.usage();
+            if (keyspace.limits().isExceeded(before, before.plus(each.getValue()))) {
+                return Optional.of(new Rejection.KeyspaceFull(keyspace.name(), keyspace.limits()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Counts a change. */
+    public void changed(EntryChanges.Change change) {
+        grow(change.row(), growth(change));
+    }
+
+    /** Counts a removed row of a deleted keyspace. */
+    public void removed(Bytes row, VersionRow live) {
+        grow(row, Usage.NONE.minus(size(row, live)));
+    }
+
+    /** The size of one live key. */
+    private static Usage size(Bytes row, VersionRow live) {
+        return new Usage(1, RowLayout.keyBytes(row) + live.valueBytes());
+    }
+
+    /** The amount by which a change alters the size. */
+    private static Usage growth(EntryChanges.Change change) {
+        if (change.left().isPresent() && change.live().isPresent()) {
+            return new Usage(
+                    0, change.left().get().valueBytes() - change.live().get().valueBytes());
+        }
+        if (change.left().isPresent()) return size(change.row(), change.left().get());
+        return Usage.NONE.minus(size(change.row(), change.live().orElseThrow()));
+    }
+
+    private void grow(Bytes row, Usage by) {
+        int id = RowLayout.keyspace(row);
+        Keyspace keyspace = find(id).orElseThrow();
+        changed.put(id, Optional.of(keyspace.with(keyspace.usage().plus(by))));
+    }
+
+    /** Whether deleted keyspaces have rows to remove. Not to be called during a batch. */
+    public boolean hasDeleted() {
+        return !keepsDeleted && !deleted.isEmpty();
+    }
+
+    /**
+     * The lowest number of a deleted keyspace that still has rows after the entries so far. It is
+     * the same on every replica, however the entries are split into batches.
+     */
+    public OptionalInt nextDeleted() {
+        if (keepsDeleted) return OptionalInt.empty();
+        IntStream before = deleted.stream().mapToInt(id -> id).filter(id -> find(id).isPresent());
+        IntStream inBatch =
+                changed.values().stream()
+                        .flatMap(Optional::stream)
+                        .filter(keyspace -> !keyspace.isLive())
+                        .mapToInt(Keyspace::id);
+        return IntStream.concat(before.limit(1), inBatch).min();
+    }
+
+    /** Removes a deleted keyspace that has no rows any more. */
+    public void purge(int id) {
+        changed.put(id, Optional.empty());
+    }
+
+    /** Writes what the batch changed. */
+    @Override
+    public void write(StoreBatch batch) {
+        changed.forEach(
+                (id, keyspace) ->
+                        digest.set(batch, KeyspaceRows.key(id), keyspace.map(Keyspace::encode)));
+        if (pendingLast == last) return;
+        digest.put(batch, KeyspaceRows.LAST_KEY, KeyspaceRows.last(pendingLast));
+    }
+
+    /** Called when the store has written the batch. */
+    @Override
+    public void commit() {
+        List<Integer> gone = new ArrayList<>();
+        changed.forEach(
+                (id, keyspace) -> {
+                    Keyspace before = keyspaces.remove(id);
+                    boolean wasLive = before != null && before.isLive();
+                    deleted.remove(id);
+                    keyspace.ifPresent(this::set);
+                    if (wasLive && keyspace.filter(Keyspace::isLive).isEmpty()) gone.add(id);
+                });
+        changedNames.forEach(
+                (name, id) -> {
+                    if (id.isPresent()) names.put(name, id.get());
+                    else names.remove(name);
+                });
+        last = pendingLast;
+        lastDeleted = gone;
+        begin();
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.core.state.table;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The deadlines of leases, and the order in which leases expire. */
+final class LeaseExpiryQueue {
+
+    /** Leases that clients hold. They end first, because another client may wait for a lock. */
+    private final DeadlineQueue held = new DeadlineQueue();
+
+    /** Leases of clients that have ended, but had more keys than one entry could remove. */
+    private final DeadlineQueue ending = new DeadlineQueue();
+
+    /** Leases of a single key with a time to live. */
+    private final DeadlineQueue ttlKeys = new DeadlineQueue();
+
+    private final List<DeadlineQueue> inOrder = List.of(held, ending, ttlKeys);
+
+    private DeadlineQueue of(long id, LeaseRecord lease) {
+        if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
+        return lease.isLive() ? held : ending;
+    }
+
+    void add(long id, LeaseRecord lease) {
+        of(id, lease).add(id, lease.deadline());
+    }
+
+    void remove(long id, LeaseRecord lease) {
+        of(id, lease).remove(id, lease.deadline());
+    }
+
+    /** The earliest deadline; empty if there is none. */
+    OptionalLong next() {
+        return DeadlineQueue.earlier(
+                held.next(), DeadlineQueue.earlier(ending.next(), ttlKeys.next()));
+    }
+
+    /** The lease with the earliest deadline, if it is due. */
+    Optional<Long> earliest(long now) {
+        return inOrder.stream()
+                .flatMap(deadlines -> deadlines.first(now).stream())
+                .min(DeadlineQueue.Due::compareTo)
+                .map(DeadlineQueue.Due::id);
+    }
+
+    /**
+     * The due lease that should end next. A kind of lease never waits for the many of a less urgent
+     * kind.
+     */
+    Optional<Long> mostUrgent(long now) {
+        for (DeadlineQueue kind : inOrder) {
+            Optional<DeadlineQueue.Due> first = kind.first(now);
+            if (first.isPresent()) return Optional.of(first.get().id());
+        }
+        return Optional.empty();
+    }
+}

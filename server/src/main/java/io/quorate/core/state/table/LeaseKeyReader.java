@@ -1,0 +1,73 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.StoredRowIterator;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Reads the stored rows that attach keys to leases, for an entry that ends many leases. A single
+ * cursor finds the keys of all leases that have only one key.
+ */
+public final class LeaseKeyReader implements AutoCloseable {
+
+    private final Supplier<StoreView> views;
+    private Optional<StoreView> view = Optional.empty();
+    private Optional<StoreCursor> ttlCursor = Optional.empty();
+
+    /** Where that cursor began. It cannot go back before this. */
+    private Bytes first = Bytes.EMPTY;
+
+    public LeaseKeyReader(Supplier<StoreView> views) {
+        this.views = views;
+    }
+
+    /** Most entries find their keys in the cache, and need no view. */
+    private StoreView view() {
+        if (view.isEmpty()) view = Optional.of(views.get());
+        return view.get();
+    }
+
+    /**
+     * The rows of one lease; to be closed.
+     *
+     * @param empty where rows of leases were removed
+     */
+    StoredRowIterator<Bytes> of(long lease, EmptyRanges empty, BatchCost cost) {
+        Bytes from = LeaseRows.attachedBegin(lease);
+        Bytes to = LeaseRows.attachedEnd(lease);
+        return new StoredRowIterator<>(view(), empty, from, to, cost, value -> value);
+    }
+
+    /**
+     * The row of a lease with a single key; empty if a corrupt state has lost it, which other
+     * members will replace. The cursor stops there, because it would otherwise have to skip the
+     * tombstones of leases that have ended.
+     */
+    Optional<Bytes> singleKey(long lease) {
+        Bytes from = LeaseRows.attachedBegin(lease);
+        if (ttlCursor.isPresent() && from.compareTo(first) >= 0) {
+            ttlCursor.get().seek(from);
+        } else {
+            ttlCursor.ifPresent(StoreCursor::close);
+            ttlCursor = Optional.of(view().cursor(ColumnFamily.META, from, LeaseRows.begin()));
+            first = from;
+        }
+        StoreCursor found = ttlCursor.get();
+        return found.isValid() && found.key().compareTo(LeaseRows.attachedEnd(lease)) < 0
+                ? Optional.of(found.key())
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        ttlCursor.ifPresent(StoreCursor::close);
+        view.ifPresent(StoreView::close);
+    }
+}

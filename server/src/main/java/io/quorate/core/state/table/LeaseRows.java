@@ -1,0 +1,66 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.ColumnFamily;
+
+/**
+ * The rows of leases in {@link ColumnFamily#META}: {@code 'l', lease} has a {@link LeaseRecord},
+ * and {@code 'k', lease, keyspace, key} exists for each key that is attached to one.
+ */
+public final class LeaseRows {
+
+    private static final byte LEASE = 'l';
+    private static final byte ATTACHED = 'k';
+    private static final int HEAD_BYTES = 1 + Long.BYTES;
+
+    private LeaseRows() {}
+
+    /** Where the rows of leases begin. */
+    static Bytes begin() {
+        return Bytes.wrap(new byte[] {LEASE});
+    }
+
+    /** The end of the rows of leases. */
+    public static Bytes end() {
+        return Bytes.wrap(new byte[] {LEASE + 1});
+    }
+
+    static Bytes key(long lease) {
+        return head(LEASE, lease, 0);
+    }
+
+    /** The lease of a row. */
+    static long lease(Bytes key) {
+        return BigEndian.getLong(key, 1);
+    }
+
+    /** Where the rows of the keys that are attached to a lease begin. */
+    public static Bytes attachedBegin(long lease) {
+        return head(ATTACHED, lease, 0);
+    }
+
+    /** The end of those rows. */
+    static Bytes attachedEnd(long lease) {
+        return head(ATTACHED, lease + 1, 0);
+    }
+
+    /** The row that attaches a key to a lease. The key is given as its row in LATEST. */
+    public static Bytes attached(long lease, Bytes latest) {
+        byte[] to = head(ATTACHED, lease, latest.size()).array();
+        System.arraycopy(latest.array(), latest.arrayOffset(), to, HEAD_BYTES, latest.size());
+        return Bytes.wrap(to);
+    }
+
+    /** The key's row in LATEST. */
+    static Bytes latest(Bytes attached) {
+        return attached.slice(HEAD_BYTES, attached.size());
+    }
+
+    private static Bytes head(byte letter, long lease, int suffixBytes) {
+        byte[] to = new byte[HEAD_BYTES + suffixBytes];
+        to[0] = letter;
+        BigEndian.putLong(to, 1, lease);
+        return Bytes.wrap(to);
+    }
+}

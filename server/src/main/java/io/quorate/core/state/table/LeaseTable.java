@@ -1,0 +1,353 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.EmptyRanges;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.row.StoredRowIterator;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The leases and their attached keys. Leases are in memory and in rows, and attached keys only in
+ * rows. All of it is the same on every replica, and snapshots contain it.
+ */
+public final class LeaseTable implements StateTable {
+
+    /** The value of the row that attaches a key to a lease. */
+    private static final Optional<Bytes> ATTACHED = Optional.of(Bytes.EMPTY);
+
+    /**
+     * Leases from this id on belong to a single key each, which was put with a time to live. The
+     * put creates the lease, and it ends with the key or with the key's next put. The id contains
+     * the entry's index, so no id comes twice.
+     */
+    public static final long TTL_LEASE_ID_MIN = Limits.LEASE_ID_MAX + 1;
+
+    /**
+     * The odd number nearest to 2^64 divided by the golden ratio. Multiples of it visit all
+     * numbers.
+     */
+    private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
+
+    /** More than the puts that one entry can hold. */
+    private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
+
+    private final IncrementalDigest digest;
+    private final Map<Long, LeaseRecord> leases = new LinkedHashMap<>();
+    private final LeaseExpiryQueue deadlines = new LeaseExpiryQueue();
+    private final Map<Long, Optional<LeaseRecord>> changed = new LinkedHashMap<>();
+    private final NavigableMap<Bytes, Attachment> attachments = new TreeMap<>();
+    private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
+    private final BatchCost cost;
+
+    /** The key of each recent lease with a single key. To find it in the store costs a seek. */
+    private final LatestCache ttlKeyCache;
+
+    private int count;
+
+    private enum Attachment {
+        MADE,
+        ENDED
+    }
+
+    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    public LeaseTable(Store store, IncrementalDigest digest, BatchCost cost, LatestCache cache) {
+        this.ttlKeyCache = cache.newSharedCache();
+        this.digest = digest;
+        this.cost = cost;
+        try (StoreView view = store.view();
+                StoreCursor rows =
+                        view.cursor(ColumnFamily.META, LeaseRows.begin(), LeaseRows.end())) {
+            for (; rows.isValid(); rows.next()) {
+                long id = LeaseRows.lease(rows.key());
+                LeaseRecord lease = LeaseRecord.decode(rows.value());
+                leases.put(id, lease);
+                deadlines.add(id, lease);
+            }
+        }
+        count = leases.size();
+    }
+
+    /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
+    @Override
+    public void begin() {
+        changed.forEach((id, lease) -> moved(id, lease, Optional.ofNullable(leases.get(id))));
+        changed.clear();
+        attachments.clear();
+        count = leases.size();
+    }
+
+    /**
+     * Updates the deadlines at once, so that each entry sees the effect of the entries before it,
+     * in the same batch or not.
+     */
+    private void change(long id, Optional<LeaseRecord> after) {
+        moved(id, find(id), after);
+        changed.put(id, after);
+    }
+
+    private void moved(long id, Optional<LeaseRecord> before, Optional<LeaseRecord> after) {
+        before.ifPresent(lease -> deadlines.remove(id, lease));
+        after.ifPresent(lease -> deadlines.add(id, lease));
+    }
+
+    /** When the first lease ends; empty if there is none. */
+    public OptionalLong nextDeadline() {
+        return deadlines.next();
+    }
+
+    /** The leases that have not ended, ascending. Not to be called during a batch. */
+    public List<Long> all() {
+        List<Long> all = new ArrayList<>();
+        leases.forEach(
+                (id, lease) -> {
+                    if (lease.isLive()) all.add(id);
+                });
+        Collections.sort(all);
+        return all;
+    }
+
+    public boolean isLive(long id) {
+        return live(id).isPresent();
+    }
+
+    private Optional<LeaseRecord> live(long id) {
+        return find(id).filter(LeaseRecord::isLive);
+    }
+
+    private Optional<LeaseRecord> find(long id) {
+        Optional<LeaseRecord> inBatch = changed.get(id);
+        return inBatch == null ? Optional.ofNullable(leases.get(id)) : inBatch;
+    }
+
+    public Outcome grant(Command.GrantLease command, long index, long now, ApplyRules rules) {
+        long id = command.lease() == 0 ? chooseId(index, rules) : command.lease();
+        if (find(id).isPresent()) return new Outcome.Refused(new Rejection.LeaseExists(id));
+        if (count >= Limits.LEASES_MAX) {
+            return new Outcome.Refused(new Rejection.TooManyLeases(Limits.LEASES_MAX));
+        }
+        count++;
+        LeaseRecord lease = LeaseRecord.granted(command.ttlNanos(), now);
+        change(id, Optional.of(lease));
+        return leased(id, lease, now);
+    }
+
+    /**
+     * Chooses the id of a new lease: the entry's index, or another free one if a client has already
+     * chosen that index.
+     */
+    private long chooseId(long index, ApplyRules rules) {
+        long id = index;
+        long seed = index;
+        while (rules != ApplyRules.OF_VERSION_1 && (id == 0 || find(id).isPresent())) {
+            seed += GOLDEN_GAMMA;
+            id = mix(seed) & (TTL_LEASE_ID_MIN - 1);
+        }
+        return id;
+    }
+
+    /**
+     * The finalizer of SplitMix64 (Steele, Lea and Flood, 2014), which gives a different result for
+     * each seed.
+     */
+    private static long mix(long seed) {
+        long z = (seed ^ (seed >>> 30)) * 0xBF58476D1CE4E5B9L;
+        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
+        return z ^ (z >>> 31);
+    }
+
+    /**
+     * The id of the lease for a key with a time to live. The number is that of the put within the
+     * entry.
+     */
+    public static long ttlLeaseId(long index, int number) {
+        return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;
+    }
+
+    /** Whether this many more leases are allowed. */
+    public boolean hasCapacityFor(int more) {
+        return more <= 0 || count + more <= Limits.LEASES_MAX;
+    }
+
+    /** Creates the lease of a single key. */
+    public void grantTtlLease(long id, long ttlNanos, long now) {
+        count++;
+        change(id, Optional.of(LeaseRecord.granted(ttlNanos, now)));
+    }
+
+    public Outcome keepAlive(long id, long now) {
+        Optional<LeaseRecord> lease = live(id).map(found -> found.renewed(now));
+        if (lease.isEmpty()) return unknown(id);
+        change(id, lease);
+        return leased(id, lease.get(), now);
+    }
+
+    public Outcome timeToLive(long id, long now) {
+        return live(id).map(lease -> leased(id, lease, now)).orElseGet(() -> unknown(id));
+    }
+
+    private static Outcome leased(long id, LeaseRecord lease, long now) {
+        return new Outcome.Leased(id, lease.ttlNanos(), Math.max(0, lease.deadline() - now));
+    }
+
+    public static Outcome unknown(long id) {
+        return new Outcome.Refused(new Rejection.UnknownLease(id));
+    }
+
+    /** Ends a lease. From here on no key can be attached to it, and its keys will be removed. */
+    public void end(long id) {
+        change(id, find(id).map(LeaseRecord::ended));
+    }
+
+    /**
+     * Removes a lease that has ended and has no keys any more, or the lease of a single key that is
+     * gone.
+     */
+    public void remove(long id) {
+        if (find(id).isEmpty()) return;
+        change(id, Optional.empty());
+        count--;
+    }
+
+    /** The lease with the earliest deadline, if it is due. */
+    public Optional<Long> earliestExpired(long now) {
+        return deadlines.earliest(now);
+    }
+
+    /** The due lease that should end next. Leases that clients hold come first. */
+    public Optional<Long> nextToExpire(long now) {
+        return deadlines.mostUrgent(now);
+    }
+
+    /** Attaches a key to another lease; 0 stands for none. */
+    public void moved(Bytes latest, long before, long after) {
+        if (before == after) return;
+        if (before != 0) {
+            Bytes row = LeaseRows.attached(before, latest);
+            attachments.put(row, Attachment.ENDED);
+            digest.replaced(row, ATTACHED, Optional.empty());
+            if (before >= TTL_LEASE_ID_MIN) remove(before);
+        }
+        if (after != 0) {
+            Bytes row = LeaseRows.attached(after, latest);
+            attachments.put(row, Attachment.MADE);
+            digest.replaced(row, Optional.empty(), ATTACHED);
+        }
+    }
+
+    /** Visits the keys that are attached to a lease, as rows in LATEST, until the visitor stops. */
+    public void visit(LeaseKeyReader inStore, long id, KeyVisitor visitor) {
+        Optional<Bytes> cached =
+                id >= TTL_LEASE_ID_MIN ? ttlKeyCache.get(cacheKey(id)) : Optional.empty();
+        if (cached.isPresent()) {
+            visitor.visit(Bytes.wrap(cached.get().toArray()));
+            return;
+        }
+        Bytes from = LeaseRows.attachedBegin(id);
+        Bytes to = LeaseRows.attachedEnd(id);
+        NavigableMap<Bytes, Attachment> rows = new TreeMap<>(attachments.subMap(from, to));
+        if (id >= TTL_LEASE_ID_MIN) {
+            Optional<Bytes> only =
+                    rows.isEmpty() ? inStore.singleKey(id) : Optional.of(rows.firstKey());
+            only.map(LeaseRows::latest).ifPresent(visitor::visit);
+            return;
+        }
+        try (var stored = inStore.of(id, empty, cost)) {
+            Optional<Bytes> next = next(stored);
+            while (next.isPresent() || !rows.isEmpty()) {
+                boolean fromBatch =
+                        next.isEmpty()
+                                || (!rows.isEmpty() && rows.firstKey().compareTo(next.get()) <= 0);
+                Bytes row = fromBatch ? rows.firstKey() : next.get();
+                if (next.isPresent() && next.get().equals(row)) next = next(stored);
+                boolean isEnded = fromBatch && rows.pollFirstEntry().getValue() == Attachment.ENDED;
+                if (!isEnded && !visitor.visit(LeaseRows.latest(row))) return;
+            }
+        }
+    }
+
+    /** Mixed, because consecutive ids have few different hashes. */
+    private static Bytes cacheKey(long id) {
+        return LeaseRows.key(mix(id));
+    }
+
+    private static Optional<Bytes> next(StoredRowIterator<Bytes> rows) {
+        return rows.hasNext() ? Optional.of(rows.next().getKey()) : Optional.empty();
+    }
+
+    /** Receives attached keys. */
+    public interface KeyVisitor {
+        /** Receives a key, as its row in LATEST. Returns whether to continue. */
+        boolean visit(Bytes latest);
+    }
+
+    /** Writes what the batch changed. */
+    @Override
+    public void write(StoreBatch batch) {
+        changed.forEach(
+                (id, lease) -> {
+                    Bytes key = LeaseRows.key(id);
+                    Optional<Bytes> before =
+                            Optional.ofNullable(leases.get(id)).map(LeaseRecord::encode);
+                    Optional<Bytes> after = lease.map(LeaseRecord::encode);
+                    if (after.isEmpty()) batch.delete(ColumnFamily.META, key);
+                    else batch.put(ColumnFamily.META, key, after.get());
+                    digest.replaced(key, before, after);
+                });
+        attachments.forEach(
+                (row, attachment) -> {
+                    switch (attachment) {
+                        case MADE -> batch.put(ColumnFamily.META, row, Bytes.EMPTY);
+                        case ENDED -> batch.delete(ColumnFamily.META, row);
+                    }
+                });
+    }
+
+    /** Called when the store has written the batch. */
+    @Override
+    public void commit() {
+        changed.forEach(
+                (id, lease) -> {
+                    if (lease.isEmpty()) leases.remove(id);
+                    else leases.put(id, lease.get());
+                });
+        attachments.forEach(this::updateCaches);
+        changed.clear();
+        begin();
+    }
+
+    private void updateCaches(Bytes row, Attachment attachment) {
+        if (attachment == Attachment.MADE) empty.markFilled(row);
+        long id = LeaseRows.lease(row);
+        if (id < TTL_LEASE_ID_MIN) return;
+        switch (attachment) {
+            case MADE -> ttlKeyCache.put(cacheKey(id), LeaseRows.latest(row), Bytes.EMPTY);
+            case ENDED -> ttlKeyCache.remove(cacheKey(id));
+        }
+    }
+
+    public int committedCount() {
+        return leases.size();
+    }
+}

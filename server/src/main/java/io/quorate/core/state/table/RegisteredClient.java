@@ -1,0 +1,35 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.command.Command;
+
+/**
+ * A registered client, whose changes take effect exactly once.
+ *
+ * @param ttlNanos how long the client stays registered after its last command
+ * @param deadline the time of the log at which the client expires
+ * @param last the client's highest sequence number that was applied or refused
+ * @param lowest the lowest sequence number whose outcome is cached
+ */
+record RegisteredClient(Command.Order order, long ttlNanos, long deadline, long last, long lowest) {
+
+    static RegisteredClient registered(Command.RegisterClient command, long now) {
+        long ttl = command.ttlNanos();
+        return new RegisteredClient(command.order(), ttl, now + ttl, 0, 1);
+    }
+
+    /** The client with its time to live renewed at this time. */
+    RegisteredClient renewed(long now) {
+        return new RegisteredClient(
+                order, ttlNanos, Math.max(deadline, now + ttlNanos), last, lowest);
+    }
+
+    /** The client after one more change. */
+    RegisteredClient afterWrite(long sequence, long lowestUnanswered) {
+        return new RegisteredClient(
+                order,
+                ttlNanos,
+                deadline,
+                Math.max(last, sequence),
+                Math.max(lowest, lowestUnanswered));
+    }
+}

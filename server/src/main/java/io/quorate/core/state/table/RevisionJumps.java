@@ -1,0 +1,84 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The revisions that this history skipped. The old cluster may have continued after its state was
+ * saved, so a restored cluster begins far above the saved state's last revision ({@code
+ * RestoreEpoch}). Only the old cluster can have used the revisions in between. They have no meaning
+ * here.
+ */
+public final class RevisionJumps {
+
+    /**
+     * The row of {@link ColumnFamily#META} with the jumps. It is part of the history, which the
+     * digest does not cover.
+     */
+    public static final Bytes KEY = Bytes.utf8("pj");
+
+    /** Maps the last revision before each jump to the first one after it. */
+    private final NavigableMap<Long, Long> jumps;
+
+    private RevisionJumps(NavigableMap<Long, Long> jumps) {
+        this.jumps = jumps;
+    }
+
+    /** Loads the jumps from a store. */
+    public static RevisionJumps of(Store store) {
+        NavigableMap<Long, Long> jumps = new TreeMap<>();
+        Bytes row = store.get(ColumnFamily.META, KEY).orElse(Bytes.EMPTY);
+        for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
+            jumps.put(BigEndian.getLong(row, at), BigEndian.getLong(row, at + Long.BYTES));
+        }
+        return new RevisionJumps(jumps);
+    }
+
+    /** The row with one more jump. */
+    public Bytes encodeWith(long last, long first) {
+        NavigableMap<Long, Long> all = new TreeMap<>(jumps);
+        all.put(last, first);
+        byte[] to = new byte[all.size() * 2 * Long.BYTES];
+        int at = 0;
+        for (Map.Entry<Long, Long> jump : all.entrySet()) {
+            BigEndian.putLong(to, at, jump.getKey());
+            BigEndian.putLong(to, at + Long.BYTES, jump.getValue());
+            at += 2 * Long.BYTES;
+        }
+        return Bytes.wrap(to);
+    }
+
+    /** The revision itself, or the first one after the jump if the history skipped it. */
+    public long readableFrom(long revision) {
+        Map.Entry<Long, Long> jump = jumps.lowerEntry(revision);
+        return jump == null ? revision : Math.max(revision, jump.getValue());
+    }
+
+    /**
+     * The first revision whose changes a watch needs after it has seen everything before this one.
+     * A watch that has seen the last revision before a jump has missed nothing.
+     */
+    public long watchableFrom(long revision) {
+        return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);
+    }
+
+    /** The revision that lies this many before another, or 0 if there are fewer. */
+    public long before(long revision, long count) {
+        long at = revision;
+        long left = count;
+        for (Map.Entry<Long, Long> jump :
+                jumps.headMap(revision, false).descendingMap().entrySet()) {
+            long sinceJump = at - jump.getValue();
+            if (left <= sinceJump) break;
+            left -= sinceJump + 1;
+            at = jump.getKey();
+        }
+        return Math.max(0, at - left);
+    }
+}

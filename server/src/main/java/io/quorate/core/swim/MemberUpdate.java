@@ -1,0 +1,60 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.NodeId;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A gossiped update about one member. Deaths are not gossiped: each member decides them by itself.
+ *
+ * @param incarnation only the member raises it, to refute all accusations so far (SWIM, 4.2). It
+ *     wraps around, so no accusation is too high to be refuted
+ * @param accusers those whose own probes it has missed in this incarnation; none if it is alive
+ */
+public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers) {
+
+    /** More accusers make a suspicion no shorter. */
+    static final int ACCUSERS_MAX = 3;
+
+    public MemberUpdate {
+        if (!accusers.isEmpty())
+            accusers = accusers.stream().distinct().limit(ACCUSERS_MAX).toList();
+    }
+
+    static MemberUpdate alive(NodeId member, int incarnation) {
+        return new MemberUpdate(member, incarnation, List.of());
+    }
+
+    MemberUpdate accusedBy(NodeId accuser) {
+        return new MemberUpdate(member, incarnation, List.of(accuser));
+    }
+
+    boolean isAccusation() {
+        return !accusers.isEmpty();
+    }
+
+    boolean isLaterThan(MemberUpdate other) {
+        return incarnation - other.incarnation > 0;
+    }
+
+    /** The later incarnation counts. Within one, accusers add up. */
+    MemberUpdate merge(MemberUpdate other) {
+        if (other.isLaterThan(this)) return other;
+        if (other.incarnation != incarnation || !other.isAccusation()) return this;
+        var both = new ArrayList<>(accusers);
+        both.addAll(other.accusers);
+        return new MemberUpdate(member, incarnation, both);
+    }
+
+    /** Its size in a datagram. */
+    int bytes() {
+        int bytes = bytes(member) + Integer.BYTES + 1;
+        for (NodeId accuser : accusers) bytes += bytes(accuser);
+        return bytes;
+    }
+
+    private static int bytes(NodeId id) {
+        return 1 + id.name().length();
+    }
+}

@@ -1,0 +1,151 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.swim.SwimMessage.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Probes one member in each period (SWIM, 3.1). Halfway through, it retries over the link, and
+ * indirectly through other members (relays). At the end, it accuses a target that has responded to
+ * nobody.
+ */
+final class Prober {
+
+    private static final int INDIRECT_PROBERS_MAX = 3;
+
+    /** After so many turns a member is probed in any case, to see whether datagrams still pass. */
+    private static final int PROBES_SKIPPED_MAX = 25;
+
+    /**
+     * A probe without an ack so far.
+     *
+     * @param update the target's state when the probe began; a later incarnation has not missed
+     *     this probe
+     */
+    private record PendingProbe(Probe probe, MemberState target, MemberUpdate update) {}
+
+    private final SwimTiming timing;
+    private final ProbeOrder probeOrder;
+    private final LocalHealth health;
+    private final MessageSender sender;
+    private final Suspicions suspicions;
+    private final List<NodeId> silentRelays = new ArrayList<>();
+    private Optional<PendingProbe> pending = Optional.empty();
+    private OptionalLong halfwayNanos = OptionalLong.empty();
+    private OptionalLong endNanos = OptionalLong.empty();
+
+    Prober(
+            SwimTiming timing,
+            ProbeOrder probeOrder,
+            LocalHealth health,
+            MessageSender sender,
+            Suspicions suspicions) {
+        this.timing = timing;
+        this.probeOrder = probeOrder;
+        this.health = health;
+        this.sender = sender;
+        this.suspicions = suspicions;
+    }
+
+    /** Begins a period. An open probe then counts for nothing. */
+    void begin(long nowNanos) {
+        begin(nowNanos, List.of());
+    }
+
+    private void begin(long nowNanos, List<NodeId> activePeers) {
+        close();
+        endNanos = OptionalLong.empty();
+        Optional<MemberState> next = probeOrder.next();
+        if (next.isEmpty()) return;
+        if (needsProbe(next.get(), activePeers)) probe(nowNanos, next.get());
+        else skip(nowNanos, next.get());
+    }
+
+    /**
+     * The next turn comes at a multiple of the period, when the node wakes for its heartbeats
+     * anyway.
+     */
+    private void skip(long nowNanos, MemberState target) {
+        target.probesSkipped++;
+        endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos()));
+    }
+
+    /** While all is well, heartbeats are proof enough. So an idle node skips most probes. */
+    private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
+        boolean isWell =
+                target.liveness == MemberLiveness.ALIVE
+                        && target.transport == SwimTransport.DATAGRAM;
+        return !isWell
+                || !activePeers.contains(target.id)
+                || target.probesSkipped == PROBES_SKIPPED_MAX
+                || health.score() > 0
+                || suspicions.hasSuspects();
+    }
+
+    private void probe(long nowNanos, MemberState target) {
+        target.probesSkipped = 0;
+        pending = Optional.of(new PendingProbe(sender.ping(target), target, target.update));
+        halfwayNanos = OptionalLong.of(nowNanos + health.timeoutNanos() / 2);
+        endNanos = OptionalLong.of(nowNanos + health.timeoutNanos());
+    }
+
+    void acknowledged(Probe probe) {
+        if (!isPending(probe)) return;
+        health.improve();
+        close();
+    }
+
+    void receiptReceived(Probe probe, NodeId relay) {
+        if (isPending(probe)) silentRelays.remove(relay);
+    }
+
+    private boolean isPending(Probe probe) {
+        return pending.isPresent() && pending.get().probe().equals(probe);
+    }
+
+    private void close() {
+        pending = Optional.empty();
+        halfwayNanos = OptionalLong.empty();
+        silentRelays.clear();
+    }
+
+    void tick(long nowNanos, List<NodeId> activePeers) {
+        if (hasCome(halfwayNanos, nowNanos)) {
+            halfwayNanos = OptionalLong.empty();
+            pending.ifPresent(this::probeIndirectly);
+        } else if (hasCome(endNanos, nowNanos)) {
+            pending.ifPresent(missed -> accuse(nowNanos, missed));
+            begin(nowNanos, activePeers);
+        }
+    }
+
+    private static boolean hasCome(OptionalLong nanos, long nowNanos) {
+        return nanos.isPresent() && nowNanos - nanos.getAsLong() >= 0;
+    }
+
+    private void probeIndirectly(PendingProbe late) {
+        MemberState target = late.target();
+        target.transport = SwimTransport.LINK;
+        sender.send(target.id, Kind.PING, late.probe());
+        silentRelays.addAll(probeOrder.indirectProbers(target, INDIRECT_PROBERS_MAX));
+        for (NodeId relay : silentRelays) sender.send(relay, Kind.PING, late.probe());
+    }
+
+    private void accuse(long nowNanos, PendingProbe missed) {
+        MemberState target = missed.target();
+        boolean isNew = nowNanos - target.addedNanos < timing.graceNanos();
+        if (isNew && target.liveness == MemberLiveness.UNKNOWN) return;
+        if (!silentRelays.isEmpty()) health.worsen();
+        suspicions.receive(nowNanos, target, missed.update().accusedBy(missed.probe().prober()));
+    }
+
+    void arm(Alarm alarm) {
+        halfwayNanos.ifPresent(alarm::at);
+        endNanos.ifPresent(alarm::at);
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorate.core.swim;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * The suspicion mechanism (SWIM, 4.2): turns gossiped updates into each member's liveness. In the
+ * last period of each suspicion, this member sends a final ping of its own. So a member that
+ * responds to this one is never declared dead on gossip alone, such as the old accusations that
+ * cross a partition when it heals.
+ */
+final class Suspicions implements Timed {
+
+    private static final class Suspicion {
+        private final MemberState suspect;
+        private final long sinceNanos;
+        private OptionalLong finalPingNanos = OptionalLong.empty();
+
+        Suspicion(MemberState suspect, long sinceNanos) {
+            this.suspect = suspect;
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    private final SwimTiming timing;
+    private final ProbeOrder probeOrder;
+    private final LocalHealth health;
+    private final GossipQueue gossip;
+    private final MessageSender sender;
+    private final Consumer<SwimEffect> effects;
+    private final Map<NodeId, Suspicion> byMember = new LinkedHashMap<>();
+
+    Suspicions(
+            SwimTiming timing,
+            ProbeOrder probeOrder,
+            LocalHealth health,
+            GossipQueue gossip,
+            MessageSender sender,
+            Consumer<SwimEffect> effects) {
+        this.timing = timing;
+        this.probeOrder = probeOrder;
+        this.health = health;
+        this.gossip = gossip;
+        this.sender = sender;
+        this.effects = effects;
+    }
+
+    void receive(long nowNanos, MemberState peer, MemberUpdate update) {
+        MemberUpdate before = peer.update;
+        peer.update = before.merge(update);
+        if (!peer.update.equals(before)) gossip.add(peer.update);
+        if (peer.update.isLaterThan(before)) byMember.remove(peer.id);
+        if (!peer.update.isAccusation()) {
+            setLiveness(peer, MemberLiveness.ALIVE);
+        } else if (peer.liveness != MemberLiveness.DEAD) {
+            byMember.putIfAbsent(peer.id, new Suspicion(peer, nowNanos));
+            setLiveness(peer, MemberLiveness.SUSPECT);
+        }
+    }
+
+    boolean hasSuspects() {
+        return !byMember.isEmpty();
+    }
+
+    /** The peer is no longer a member. */
+    void remove(MemberState peer) {
+        byMember.remove(peer.id);
+        gossip.drop(peer.id);
+        setLiveness(peer, MemberLiveness.UNKNOWN);
+    }
+
+    /** The acks of the final pings may still be unread, or may have been dropped. */
+    void repeatFinalPings() {
+        byMember.values().forEach(each -> each.finalPingNanos = OptionalLong.empty());
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        for (Suspicion suspicion : List.copyOf(byMember.values())) {
+            if (nowNanos - dueNanos(suspicion) < 0) continue;
+            MemberState suspect = suspicion.suspect;
+            if (suspicion.finalPingNanos.isEmpty()) {
+                suspicion.finalPingNanos = OptionalLong.of(nowNanos);
+                suspect.transport = SwimTransport.LINK;
+                sender.ping(suspect);
+            } else {
+                byMember.remove(suspect.id);
+                setLiveness(suspect, MemberLiveness.DEAD);
+            }
+        }
+    }
+
+    private long dueNanos(Suspicion suspicion) {
+        if (suspicion.finalPingNanos.isPresent()) {
+            return suspicion.finalPingNanos.getAsLong() + health.timeoutNanos();
+        }
+        int accusers = suspicion.suspect.update.accusers().size();
+        long end = suspicion.sinceNanos + timing.suspicionNanos(accusers, probeOrder.members());
+        return end - timing.periodNanos();
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        for (Suspicion suspicion : byMember.values()) alarm.at(dueNanos(suspicion));
+    }
+
+    private void setLiveness(MemberState peer, MemberLiveness liveness) {
+        if (liveness == peer.liveness) return;
+        effects.accept(new SwimEffect.LivenessChanged(peer.id, peer.liveness, liveness));
+        peer.liveness = liveness;
+    }
+}

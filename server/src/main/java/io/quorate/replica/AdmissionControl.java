@@ -1,0 +1,132 @@
+package io.quorate.replica;
+
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.digest.CorruptionChecker;
+
+import java.util.Optional;
+
+/**
+ * Admission control: decides which client requests this node accepts, and how it refuses the others
+ * on overload, a full disk, corruption or shutdown.
+ */
+final class AdmissionControl {
+
+    /** The decision on a change of the membership. */
+    sealed interface Decision {
+
+        /** The engine may try the change. */
+        record Admitted(TargetMembership target) implements Decision {}
+
+        /** The change is refused. */
+        record Refused(Failure why) implements Decision {}
+    }
+
+    private final EngineView engineView;
+    private final LeaderHealth leaderHealth;
+    private final Applier applier;
+    private final CorruptionChecker corruptionChecker;
+    private boolean stopping;
+
+    AdmissionControl(
+            EngineView engineView,
+            LeaderHealth leaderHealth,
+            Applier applier,
+            CorruptionChecker corruptionChecker) {
+        this.engineView = engineView;
+        this.leaderHealth = leaderHealth;
+        this.applier = applier;
+        this.corruptionChecker = corruptionChecker;
+    }
+
+    /** Refuses everything from now on. */
+    void stop() {
+        stopping = true;
+    }
+
+    /** Why this node must not serve its state; empty if it may. */
+    Optional<Failure> whyNotRead() {
+        if (stopping) return Optional.of(new Failure.ShuttingDown());
+        return corruptionChecker.isHealthy()
+                ? Optional.empty()
+                : Optional.of(new Failure.StateCorrupt());
+    }
+
+    /** Why the leader must take no more writes, because of its own state or the other members'. */
+    Optional<Failure> whyNotWrite() {
+        if (engineView.leads() && corruptionChecker.isHealthy() && corruptionChecker.isDiverged()) {
+            return Optional.of(new Failure.StatesDiverged());
+        }
+        return whyNotLead();
+    }
+
+    /** Why this node's own state keeps it from leading. */
+    private Optional<Failure> whyNotLead() {
+        boolean mayLead = corruptionChecker.isHealthy() || !engineView.leads();
+        return mayLead ? Optional.empty() : Optional.of(new Failure.StateCorrupt());
+    }
+
+    /** Why this node takes no writes. A node that does not lead names the leader. */
+    Optional<Failure> whyNotPropose() {
+        if (stopping) return Optional.of(new Failure.ShuttingDown());
+        if (leaderHealth.hasSpace() && !applier.isOverloaded()) return Optional.empty();
+        if (!engineView.leads()) return Optional.empty();
+        return Optional.of(
+                leaderHealth.hasSpace() ? new Failure.Overloaded("store") : new Failure.NoSpace());
+    }
+
+    /**
+     * Decides on a requested change of the membership. Diverged states do not prevent one, because
+     * only the operator can tell which member has to go.
+     */
+    Decision admit(MembershipChange change) {
+        Optional<Failure> error = whyNotLead().or(this::whyNotPropose);
+        if (error.isPresent()) return new Decision.Refused(error.get());
+        return switch (change.from(engineView.members())) {
+            case MembershipChange.Result.Invalid(Refusal refusal) ->
+                    new Decision.Refused(notLeader().orElse(Failure.of(refusal)));
+            case MembershipChange.Result.Valid(TargetMembership target) ->
+                    corruptionChecker.allows(target)
+                            ? new Decision.Admitted(target)
+                            : new Decision.Refused(
+                                    notLeader().orElse(new Failure.WouldLoseHealthyMajority()));
+        };
+    }
+
+    /**
+     * The failure of a node that does not lead, because its knowledge of the members may be out of
+     * date.
+     */
+    Optional<Failure> notLeader() {
+        if (engineView.leads()) return Optional.empty();
+        return Optional.of(new Failure.NotLeader(engineView.leader()));
+    }
+
+    /**
+     * Refuses a request because the limit of requests in flight is reached. If another node leads
+     * and the request needs the leader, the failure names it. Otherwise a client that takes this
+     * node for the leader would keep trying here.
+     */
+    void refuse(ReplicaInput.Request request) {
+        Failure overloaded = new Failure.Overloaded("mailbox");
+        Failure atLeader = notLeader().orElse(overloaded);
+        switch (request) {
+            case ReplicaInput.Write write -> write.callback().failed(atLeader);
+            case ReplicaInput.Change change -> change.callback().failed(atLeader);
+            case ReplicaInput.Transfer transfer -> transfer.callback().failed(atLeader);
+            case ReplicaInput.Read(ReplicaInput.ReadLevel level, ReadCallback callback) -> {
+                switch (level) {
+                    case LINEARIZABLE -> callback.failed(atLeader);
+                    case EVENTUAL -> callback.failed(overloaded);
+                }
+            }
+            case ReplicaInput.RingCall call -> call.refuse(overloaded);
+            case ReplicaInput.ReadRequest read -> read.callback().failed(overloaded);
+        }
+    }
+}

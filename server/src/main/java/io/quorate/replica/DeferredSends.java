@@ -1,0 +1,45 @@
+package io.quorate.replica;
+
+import io.quorate.core.engine.Effect;
+
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/**
+ * Messages that may be sent only after an fsync of this node's journal, in the order of their
+ * tickets.
+ */
+final class DeferredSends {
+
+    private final ArrayDeque<Effect.SendOnceDurable> waiting = new ArrayDeque<>();
+    private long durable;
+
+    /**
+     * Holds a message back until its ticket is durable. If it already is, the message leaves at
+     * once.
+     */
+    void add(Effect.SendOnceDurable deferred, Consumer<Effect.SendOnceDurable> send) {
+        if (deferred.ticket() <= durable && waiting.isEmpty()) {
+            send.accept(deferred);
+        } else {
+            while (!waiting.isEmpty() && replaces(deferred, waiting.peekLast())) {
+                waiting.removeLast();
+            }
+            waiting.add(deferred);
+        }
+    }
+
+    private static boolean replaces(Effect.SendOnceDurable next, Effect.SendOnceDurable last) {
+        return next.ticket() == last.ticket()
+                && next.to().equals(last.to())
+                && next.message().replaces(last.message());
+    }
+
+    /** Sends the messages that waited for a ticket. */
+    void durable(long ticket, Consumer<Effect.SendOnceDurable> send) {
+        durable = Math.max(durable, ticket);
+        while (!waiting.isEmpty() && waiting.peek().ticket() <= durable) {
+            send.accept(waiting.poll());
+        }
+    }
+}

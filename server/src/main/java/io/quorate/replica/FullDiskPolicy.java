@@ -1,0 +1,98 @@
+package io.quorate.replica;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Query;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.Store;
+import io.quorate.replica.api.Failure;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides which commands a leader still accepts in one turn when its disk is full: those that free
+ * space, and those that they need. They use the space that the node has kept in reserve. A delete
+ * first copies its values into the history, so deletes stop while a compaction still has enough
+ * space.
+ */
+final class FullDiskPolicy {
+
+    /** A compaction needs only a few rows, and a flush. */
+    private static final long COMPACTION_BYTES_MIN = 1 << 20;
+
+    /** Each delete may copy 2 MiB, which the free space does not show until it is applied. */
+    static final int DELETES_IN_FLIGHT_MAX = 8;
+
+    private enum Need {
+        /** It frees space at no cost. */
+        NOTHING,
+        /** A row, to keep a client or a lease. */
+        ROW,
+        /** Space for the history of what it deletes. */
+        HISTORY,
+        /** It frees nothing. */
+        ROOM
+    }
+
+    private final KeyValueMachine state;
+    private long freeBytes = -1;
+
+    FullDiskPolicy(KeyValueMachine state) {
+        this.state = state;
+    }
+
+    /**
+     * @param inFlight the number of writes that are proposed and not applied
+     */
+    Optional<Failure> whyNot(Bytes command, int inFlight) {
+        Need need = need(CommandCodec.decode(command));
+        boolean fits =
+                switch (need) {
+                    case NOTHING -> freeBytes() >= COMPACTION_BYTES_MIN;
+                    case ROW, HISTORY -> freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
+                    case ROOM -> false;
+                };
+        if (!fits) return Optional.of(new Failure.NoSpace());
+        boolean isTooMany = need == Need.HISTORY && inFlight >= DELETES_IN_FLIGHT_MAX;
+        return isTooMany ? Optional.of(new Failure.Overloaded("store")) : Optional.empty();
+    }
+
+    private long freeBytes() {
+        if (freeBytes < 0) freeBytes = state.freeBytes();
+        return freeBytes;
+    }
+
+    private Need need(Command command) {
+        return switch (command) {
+            case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
+                    Need.NOTHING;
+            // These end leases, and remove the rows of deleted keyspaces, which leave no history.
+            case Command.Clock _, Command.ExpireLeases _ ->
+                    state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
+            case Command.RegisterClient _,
+                    Command.KeepAliveClient _,
+                    Command.UnregisterClient _,
+                    Command.KeepAliveLease _,
+                    Command.LeaseTimeToLive _ ->
+                    Need.ROW;
+            case Command.RevokeLease _ -> Need.HISTORY;
+            case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));
+            case Command.Fenced fenced -> need(fenced.change());
+            case Command.Change change -> putsNothing(change) ? Need.HISTORY : Need.ROOM;
+            case Command _ -> Need.ROOM;
+        };
+    }
+
+    private static boolean putsNothing(Operation operation) {
+        return switch (operation) {
+            case Command.Put _ -> false;
+            case Command.Delete _, Query _ -> true;
+            case Command.Txn txn ->
+                    Stream.concat(txn.success().stream(), txn.failure().stream())
+                            .allMatch(FullDiskPolicy::putsNothing);
+        };
+    }
+}

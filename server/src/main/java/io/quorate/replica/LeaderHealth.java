@@ -1,0 +1,148 @@
+package io.quorate.replica;
+
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.Optional;
+
+/**
+ * Decides whether an unhealthy leader should step down. It should if its disk is full, if its store
+ * is stalled or corrupt, or if its entries are not committed although a majority responds, because
+ * the others may be unable to write. The other members would never replace such a leader, because
+ * it still sends heartbeats. So it has to transfer its leadership by itself. If no member takes
+ * over, because those that it reaches lack too much of the log, it resigns, because others may
+ * reach a better one. It tries again only after a pause, so that leadership does not go round in
+ * circles when no node is healthier.
+ */
+final class LeaderHealth {
+
+    /** How long a journal may have no space. Often space is freed at once. */
+    static final long DISK_FULL_TIMEOUT_NANOS = 1_000_000_000L;
+
+    /** How long a store may take no batches. Most stalls end within seconds. */
+    static final long STORE_STALL_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** How long a leader may wait for its next entry to be committed. */
+    static final long COMMIT_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** How long a leader waits after it has tried to give up its leadership. */
+    static final long RETRY_NANOS = 5_000_000_000L;
+
+    /** How long a leadership transfer may take. */
+    static final long TRANSFER_TIMEOUT_NANOS = 2_000_000_000L;
+
+    /** No leadership transfer was begun in the current term. Terms begin with 1. */
+    private static final long NO_TERM = 0;
+
+    /** What an unhealthy leader should do. */
+    enum Step {
+        LEAD_ON,
+        HAND_OVER,
+        RESIGN
+    }
+
+    private boolean hasSpace = true;
+    private boolean isStalled;
+    private boolean isCorrupt;
+    private boolean isDiskStalled;
+    private boolean isStopping;
+    private long fullSinceNanos;
+    private long stalledSinceNanos;
+    private long commitIndex;
+    private long committedAtNanos;
+    private boolean hasTried;
+    private long triedAtNanos;
+    private long transferTerm = NO_TERM;
+
+    /** Whether the journal has space for new entries. */
+    boolean hasSpace() {
+        return hasSpace;
+    }
+
+    void spaceChanged(long nowNanos, boolean isAvailable) {
+        if (hasSpace && !isAvailable) fullSinceNanos = nowNanos;
+        hasSpace = isAvailable;
+    }
+
+    void diskStallChanged(ReplicaInput.DiskStall stall) {
+        isDiskStalled = stall.isStalled();
+    }
+
+    boolean isDiskStalled() {
+        return isDiskStalled;
+    }
+
+    void stopping() {
+        isStopping = true;
+    }
+
+    /** Why this node should not be given the leadership; empty if it may. */
+    Optional<ReplicaHealth> problem(long nowNanos) {
+        if (isStopping) return Optional.of(ReplicaHealth.STOPPING);
+        if (isCorrupt) return Optional.of(ReplicaHealth.CORRUPT);
+        if (!hasSpace) return Optional.of(ReplicaHealth.DISK_FULL);
+        if (isDiskStalled) return Optional.of(ReplicaHealth.DISK_STALLED);
+        if (isStoreStuck(nowNanos)) return Optional.of(ReplicaHealth.STORE_STALLED);
+        return Optional.empty();
+    }
+
+    private boolean isStoreStuck(long nowNanos) {
+        return isStalled && nowNanos - stalledSinceNanos >= STORE_STALL_TIMEOUT_NANOS;
+    }
+
+    /** The state is corrupt, so another node has to lead. */
+    void markCorrupt() {
+        isCorrupt = true;
+    }
+
+    /** The state may be served again. */
+    void clearCorrupt() {
+        isCorrupt = false;
+    }
+
+    /** The store refused a batch. */
+    void stalled(long nowNanos) {
+        if (!isStalled) stalledSinceNanos = nowNanos;
+        isStalled = true;
+    }
+
+    /** Whether the store has refused the last batch. */
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    /** The store took a batch. */
+    void applied() {
+        isStalled = false;
+    }
+
+    /** This node does not lead, so it is not responsible for commits. */
+    void follows(long nowNanos) {
+        committedAtNanos = nowNanos;
+    }
+
+    /** This node leads, and has committed its log up to an index. */
+    void leads(long nowNanos, long committed, long last) {
+        if (committed != commitIndex || committed == last) committedAtNanos = nowNanos;
+        commitIndex = committed;
+    }
+
+    /** Whether this node should not lead. */
+    private boolean isUnhealthy(long nowNanos) {
+        boolean isFull = !hasSpace && nowNanos - fullSinceNanos >= DISK_FULL_TIMEOUT_NANOS;
+        boolean commitsNothing = nowNanos - committedAtNanos >= COMMIT_TIMEOUT_NANOS;
+        return isCorrupt || isFull || isStoreStuck(nowNanos) || commitsNothing;
+    }
+
+    /** What the leader of this term should do now. It returns each step only once. */
+    Step next(long nowNanos, long term) {
+        if (!isUnhealthy(nowNanos)) return Step.LEAD_ON;
+        boolean transferFailed = hasTried && transferTerm == term;
+        long pause = transferFailed ? TRANSFER_TIMEOUT_NANOS : RETRY_NANOS;
+        if (hasTried && nowNanos - triedAtNanos < pause) return Step.LEAD_ON;
+        hasTried = true;
+        triedAtNanos = nowNanos;
+        transferTerm = transferFailed ? NO_TERM : term;
+        return transferFailed ? Step.RESIGN : Step.HAND_OVER;
+    }
+}

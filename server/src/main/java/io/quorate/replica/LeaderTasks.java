@@ -1,0 +1,66 @@
+package io.quorate.replica;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Timed;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.history.AutoCompactor;
+
+/**
+ * The commands that a leader proposes by itself: a new cluster version, a compaction of old
+ * history, and the time of the log when a lease or another deadline expires. Compactions are in no
+ * hurry, so the ticks of the heartbeats are enough for them.
+ */
+final class LeaderTasks implements Timed {
+
+    /** The next command follows as soon as an entry is applied. A refused one waits this long. */
+    private static final long RETRY_NANOS = 5_000_000;
+
+    private final KeyValueMachine state;
+    private final ProposalQueue writes;
+    private final AdmissionControl admission;
+    private final VersionUpgrader versionUpgrader;
+    private final AutoCompactor autoCompactor;
+    private final LogTimeProposer logTime;
+    private long tickedNanos;
+    private long tickedAtIndex;
+
+    LeaderTasks(
+            KeyValueMachine state,
+            ProposalQueue writes,
+            AdmissionControl admission,
+            VersionUpgrader versionUpgrader,
+            AutoCompactor autoCompactor,
+            LogTimeProposer logTime) {
+        this.state = state;
+        this.writes = writes;
+        this.admission = admission;
+        this.versionUpgrader = versionUpgrader;
+        this.autoCompactor = autoCompactor;
+        this.logTime = logTime;
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        tickedNanos = nowNanos;
+        tickedAtIndex = state.applied().index();
+        if (admission.whyNotWrite().isPresent()) return;
+        versionUpgrader
+                .due()
+                .ifPresent(command -> writes.enqueue(command, versionUpgrader::finished));
+        autoCompactor
+                .due(nowNanos, logTime.at(nowNanos))
+                .map(CommandCodec::encode)
+                .ifPresent(command -> writes.enqueue(command, () -> {}));
+        if (logTime.isDue(nowNanos)) writes.enqueue(logTime.dueEntry(nowNanos, writes::internal));
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (admission.whyNotWrite().isPresent()) return;
+        long delay = versionUpgrader.isDue() ? 0 : logTime.nanosUntilDue(alarm.nowNanos());
+        boolean wasRefused = delay <= 0 && state.applied().index() == tickedAtIndex;
+        if (wasRefused) alarm.at(tickedNanos + RETRY_NANOS);
+        else alarm.after(delay);
+    }
+}

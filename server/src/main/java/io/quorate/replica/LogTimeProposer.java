@@ -1,0 +1,112 @@
+package io.quorate.replica;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides when a leader proposes an entry with the log time, which drives lease and TTL expiry:
+ * right before commands that depend on the time, and when a deadline is due that no other entry
+ * would trigger.
+ */
+final class LogTimeProposer {
+
+    /** Makes a write that no client has requested. */
+    interface InternalWrites {
+
+        /**
+         * @param onDone called when the write is applied or its outcome is unknown
+         */
+        ReplicaInput.Write of(Bytes command, Runnable onDone);
+    }
+
+    private final EngineView engineView;
+    private final KeyValueMachine state;
+    private final LogTime time = new LogTime();
+    private boolean isInFlight;
+
+    LogTimeProposer(EngineView engineView, KeyValueMachine state) {
+        this.engineView = engineView;
+        this.state = state;
+    }
+
+    /** Starts, advances or resets the log time, depending on whether this node leads. */
+    void update(long nowNanos) {
+        boolean hasAll = engineView.leads() && state.applied().term() == engineView.round();
+        if (hasAll) time.leads(engineView.round(), nowNanos, state.time());
+        else time.reset();
+    }
+
+    /**
+     * Why a write that depends on the time cannot be proposed now. If this node does not know the
+     * time of the log, the client has to try again later, or at another leader.
+     */
+    Optional<Failure> whyNotTimed(long nowNanos) {
+        return at(nowNanos).isPresent()
+                ? Optional.empty()
+                : Optional.of(new Failure.NotLeader(otherLeader()));
+    }
+
+    /**
+     * Makes the entry with the current time, which goes right before commands that depend on it.
+     * Only for a node that knows the time.
+     */
+    ReplicaInput.Write now(long nowNanos, InternalWrites internal) {
+        return internal.of(command(nowNanos), () -> {});
+    }
+
+    /** Adapts a write to the newest rules that all members support. */
+    ReplicaInput.Write forClusterVersion(ReplicaInput.Write write) {
+        if (!CommandCodec.hasNewerRules(write.command())) return write;
+        Bytes command = CommandCodec.byRulesOf(state.clusterVersion(), write.command());
+        return new ReplicaInput.Write(command, write.callback());
+    }
+
+    /** The time of the log, if this node leads and knows it. */
+    OptionalLong at(long nowNanos) {
+        return time.at(nowNanos);
+    }
+
+    private Optional<NodeId> otherLeader() {
+        return engineView.leads() ? Optional.empty() : engineView.leader();
+    }
+
+    private Bytes command(long nowNanos) {
+        long now = time.at(nowNanos).orElseThrow();
+        return CommandCodec.encode(
+                state.clusterVersion() < 2
+                        ? new Command.Clock(now)
+                        : new Command.ExpireLeases(now));
+    }
+
+    /** Whether something is due, and no entry with the time is in flight. */
+    boolean isDue(long nowNanos) {
+        return nanosUntilDue(nowNanos) <= 0;
+    }
+
+    /**
+     * How long until {@link #isDue}; the highest possible value if time alone cannot make it true.
+     */
+    long nanosUntilDue(long nowNanos) {
+        OptionalLong now = time.at(nowNanos);
+        if (isInFlight || now.isEmpty()) return Long.MAX_VALUE;
+        OptionalLong deadline = state.nextDeadline();
+        return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
+    }
+
+    /**
+     * Makes the entry with the time because something is due. No other follows until it is applied.
+     */
+    ReplicaInput.Write dueEntry(long nowNanos, InternalWrites internal) {
+        isInFlight = true;
+        return internal.of(command(nowNanos), () -> isInFlight = false);
+    }
+}

@@ -1,0 +1,213 @@
+package io.quorate.replica;
+
+import static io.quorate.core.command.Limits.EXPIRED_KEYS_MAX;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
+import io.quorate.core.Bytes;
+import io.quorate.core.Timed;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Input;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Proposal;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Queues writes and proposes them as a batch. The replica proposes all writes of a turn together at
+ * its end, and responds to each caller when the entry is applied.
+ */
+final class ProposalQueue implements Timed {
+
+    /**
+     * How many writes share one entry with the time. That entry expires twice as many keys with a
+     * TTL as this many puts create, so keys expire faster than they are created, however long the
+     * turns get. Each such put of a transaction counts as a write.
+     */
+    private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
+
+    private final KeyValueMachine state;
+    private final BudgetShare leases;
+    private final LogTimeProposer logTime;
+
+    private final ReplicaObserver observer;
+    private final PendingWrites pending = new PendingWrites();
+    private List<ReplicaInput.Write> queued = new ArrayList<>();
+    private long lastRequest;
+
+    /** The number of the replica's own commands that are in flight. */
+    private int internal;
+
+    ProposalQueue(
+            KeyValueMachine state,
+            BudgetShare leases,
+            LogTimeProposer logTime,
+            ReplicaObserver observer) {
+        this.leases = leases;
+        this.state = state;
+        this.logTime = logTime;
+
+        this.observer = observer;
+    }
+
+    /** The number of writes that callers wait for, without those of this turn. */
+    int size() {
+        return pending.size() - internal;
+    }
+
+    void enqueue(ReplicaInput.Write write) {
+        queued.add(write);
+    }
+
+    /**
+     * Adds one of the replica's own commands.
+     *
+     * @param onDone called when the command is applied or its outcome is unknown
+     */
+    void enqueue(Bytes command, Runnable onDone) {
+        enqueue(internal(command, onDone));
+    }
+
+    /** No caller waits for it, so it does not count as a request in flight. */
+    ReplicaInput.Write internal(Bytes command, Runnable onDone) {
+        internal++;
+        Runnable ended =
+                () -> {
+                    internal--;
+                    onDone.run();
+                };
+        return new ReplicaInput.Write(
+                command,
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        ended.run();
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        ended.run();
+                    }
+                });
+    }
+
+    /**
+     * This node has stopped leading. Callers continue to wait for some time for the writes that it
+     * has accepted.
+     */
+    void leadershipEnded(long nowNanos) {
+        pending.leadershipEnded(nowNanos);
+    }
+
+    /** Fails the writes of an earlier leadership that have timed out. */
+    @Override
+    public void tick(long nowNanos) {
+        var unknown = new Failure.OutcomeUnknown("the leader stepped down");
+        int expired = pending.expire(nowNanos, unknown);
+        if (expired > 0) observer.failed(unknown, expired);
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        pending.arm(alarm);
+    }
+
+    /**
+     * The writes to propose at the end of the turn; empty if there are none.
+     *
+     * @param error what keeps this node from proposing; all waiting callers get this failure, but a
+     *     full disk still takes what frees space
+     */
+    Optional<Input.Propose> propose(long nowNanos, Optional<Failure> error) {
+        logTime.update(nowNanos);
+        leases.hold(state.leasesAndClients());
+        if (queued.isEmpty()) return Optional.empty();
+        List<ReplicaInput.Write> batch = queued;
+        queued = new ArrayList<>();
+        Optional<FullDiskPolicy> reserve =
+                error.filter(Failure.NoSpace.class::isInstance).map(_ -> new FullDiskPolicy(state));
+        if (error.isPresent() && reserve.isEmpty()) {
+            observer.failed(error.get(), batch.size());
+            for (ReplicaInput.Write write : batch) write.callback().failed(error.get());
+            return Optional.empty();
+        }
+        List<Proposal> proposals = new ArrayList<>(batch.size() + 1);
+        for (ReplicaInput.Write write : admitted(nowNanos, batch, reserve)) {
+            long request = ++lastRequest;
+            pending.proposed(request, write.callback());
+            proposals.add(new Proposal(request, write.command()));
+        }
+        return proposals.isEmpty() ? Optional.empty() : Optional.of(new Input.Propose(proposals));
+    }
+
+    /**
+     * The writes that may be proposed, in order. If one depends on the time, an entry with the time
+     * comes first. The refusal of one may forbid later ones, so each is checked in order.
+     */
+    private List<ReplicaInput.Write> admitted(
+            long nowNanos, List<ReplicaInput.Write> writes, Optional<FullDiskPolicy> reserve) {
+        List<ReplicaInput.Write> admitted = new ArrayList<>(writes.size() + 1);
+        int timed = 0;
+        for (ReplicaInput.Write write : writes) {
+            boolean isTimed = CommandCodec.dependsOnTime(write.command());
+            Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
+            if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
+            if (reserve.isPresent() && error.isEmpty())
+                error = reserve.get().whyNot(write.command(), size() + admitted.size());
+            if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());
+            if (error.isPresent()) {
+                observer.failed(error.get(), 1);
+                write.callback().failed(error.get());
+            } else {
+                if (isTimed) timed += Math.max(1, CommandCodec.ttlPuts(write.command()));
+                admitted.add(logTime.forClusterVersion(write));
+            }
+        }
+        for (; timed > 0; timed -= TIMED_WRITES_MAX) {
+            admitted.addFirst(logTime.now(nowNanos, this::internal));
+        }
+        return admitted;
+    }
+
+    /** Each group has its own limit on leases and clients, and all share the heap. */
+    private Optional<Failure> whyNoLease(Bytes command) {
+        if (state.leasesAndClients() < leases.capacity()) return Optional.empty();
+        boolean addsOne =
+                switch (CommandCodec.decode(command)) {
+                    case Command.GrantLease _, Command.RegisterClient _ -> true;
+                    case Command _ -> CommandCodec.ttlPuts(command) > 0;
+                };
+        return addsOne
+                ? Optional.of(new Failure.Overloaded("leases and clients of all groups"))
+                : Optional.empty();
+    }
+
+    void accepted(LogId first, List<Long> requests) {
+        pending.accepted(first, requests);
+    }
+
+    void refused(List<Long> requests, Failure failure) {
+        observer.failed(failure, requests.size());
+        pending.refused(requests, failure);
+    }
+
+    /** Fails all writes that are in the log. */
+    void abandon(Failure failure) {
+        observer.failed(failure, pending.abandon(failure));
+    }
+
+    void applied(Entry entry, Outcome outcome, ReplicaPosition position) {
+        pending.applied(entry, outcome, position);
+    }
+}

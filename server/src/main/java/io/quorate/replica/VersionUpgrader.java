@@ -1,0 +1,71 @@
+package io.quorate.replica;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Member;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * For rolling upgrades: decides when a leader raises the {@link ClusterVersion}: as soon as every
+ * member, including learners, is connected and has announced that it supports a higher one. An
+ * absent member may return with an older release, so the version stays as it is without it. Only
+ * group 1 decides so, because only its version keeps older releases out. The other groups follow
+ * it.
+ */
+final class VersionUpgrader {
+
+    private final EngineView engineView;
+    private final KeyValueMachine state;
+    private final Map<NodeId, Integer> supported = new TreeMap<>();
+    private boolean isInFlight;
+
+    VersionUpgrader(EngineView engineView, KeyValueMachine state) {
+        this.engineView = engineView;
+        this.state = state;
+    }
+
+    /**
+     * Notes which members introduce themselves and which connections close, and ignores all other
+     * inputs.
+     */
+    void observe(ReplicaInput input) {
+        if (input instanceof ReplicaInput.PeerConnected met)
+            supported.put(met.node(), met.clusterVersion());
+        else if (input instanceof ReplicaInput.PeerClosed closed) supported.remove(closed.peer());
+    }
+
+    /** The command that raises the version, if it is time for one and none is in flight. */
+    Optional<Bytes> due() {
+        if (!isDue()) return Optional.empty();
+        isInFlight = true;
+        return Optional.of(CommandCodec.encode(new Command.RaiseVersion(supportedByAll())));
+    }
+
+    boolean isDue() {
+        if (isInFlight || !engineView.leads() || !state.isOfFirstGroup()) return false;
+        int version = state.clusterVersion();
+        return version < ClusterVersion.NEWEST && version < supportedByAll();
+    }
+
+    /** The command was applied, or its outcome is unknown. */
+    void finished() {
+        isInFlight = false;
+    }
+
+    private int supportedByAll() {
+        int common = ClusterVersion.NEWEST;
+        for (Member member : engineView.members().members()) {
+            common = Math.min(common, supported.getOrDefault(member.id(), ClusterVersion.FIRST));
+        }
+        return common;
+    }
+}

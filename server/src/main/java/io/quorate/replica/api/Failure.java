@@ -1,0 +1,125 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.session.Floor;
+
+import java.util.Optional;
+
+/**
+ * Why a request failed. Every failure except {@link OutcomeUnknown} means that the request was not
+ * done.
+ */
+public sealed interface Failure {
+
+    /** This node is not the leader. The leader is given if this node knows it. */
+    record NotLeader(Optional<NodeId> leader) implements Failure {}
+
+    /** The node is overloaded: a bounded queue is full. */
+    record Overloaded(String queue) implements Failure {}
+
+    /** An earlier write, which must take effect first, was not done. */
+    record OutOfOrder() implements Failure {}
+
+    /** This node has no state yet: it is new, or knows of no committed entry since it started. */
+    record NoState() implements Failure {}
+
+    /** The read's index could not be confirmed in time. */
+    record NotConfirmed() implements Failure {}
+
+    /** The read would have to wait for a member whose disk hangs. */
+    record DiskStalled() implements Failure {}
+
+    /**
+     * The read asked for a revision that no write has made yet.
+     *
+     * @param newest the newest revision at that time
+     */
+    record FutureRevision(long revision, long newest) implements Failure {}
+
+    /**
+     * The read asked for a revision that was compacted.
+     *
+     * @param compacted the first revision that can be read
+     */
+    record Compacted(long revision, long compacted) implements Failure {}
+
+    /** The disk is full, so the journal has no space. */
+    record NoSpace() implements Failure {}
+
+    /** A failure because members' states differ, or because a state on disk is corrupt. */
+    sealed interface DigestFailure extends Failure {}
+
+    /** This node's state is corrupt. The node does not serve it, and is replacing it. */
+    record StateCorrupt() implements DigestFailure {}
+
+    /** The members' states have diverged, and no majority shows which one is right. */
+    record StatesDiverged() implements DigestFailure {}
+
+    /**
+     * Another member knows this node by an earlier data directory, which is lost. So this node
+     * takes no part in the cluster.
+     */
+    record DiskLost(NodeId knownBy) implements Failure {}
+
+    /** The node is stopping. */
+    record ShuttingDown() implements Failure {}
+
+    /** The write reached the log, so it may have taken effect or may still do so. */
+    record OutcomeUnknown(String why) implements Failure {}
+
+    /** A failure that only a session's read can have. */
+    sealed interface SessionFailure extends Failure {}
+
+    /**
+     * The replica did not reach a session's floor in time.
+     *
+     * @param here how far this replica's state has come
+     * @param better a member that has reached the floor, if one is known
+     */
+    record Behind(Floor floor, Floor here, Optional<NodeId> better) implements SessionFailure {}
+
+    /** A session's floor belongs to another epoch than this node's state. */
+    record OtherEpoch(Floor floor, Floor here) implements SessionFailure {}
+
+    /** A session's floor is above every revision that this epoch had when the read arrived. */
+    record FutureFloor(Floor floor, Floor here) implements SessionFailure {}
+
+    /** A failure that only a change of the membership or of the leader can have. */
+    sealed interface ChangeFailure extends Failure {}
+
+    /** An earlier change of the membership or of the leader is still under way. */
+    record ChangeInProgress() implements ChangeFailure {}
+
+    /** The requested membership change is invalid. */
+    record InvalidChange(Refusal.InvalidChange refusal) implements ChangeFailure {}
+
+    /** Too few of the remaining voters are up. */
+    record WouldLoseQuorum() implements ChangeFailure {}
+
+    /** Too many of the remaining voters have states that are known to be corrupt. */
+    record WouldLoseHealthyMajority() implements ChangeFailure {}
+
+    /**
+     * The leadership transfer did not complete in time, so the current leader continues to lead.
+     */
+    record TransferTimedOut() implements ChangeFailure {}
+
+    /** The member that was to lead is unhealthy, so the current leader continues to lead. */
+    record UnhealthyTransferee(NodeId member, ReplicaHealth health) implements ChangeFailure {}
+
+    /** Translates an engine's refusal into a failure for clients. */
+    static Failure of(Refusal refusal) {
+        return switch (refusal) {
+            case Refusal.NotLeader notLeader -> new NotLeader(notLeader.leader());
+            case Refusal.Overloaded _ -> new Overloaded("log");
+            case Refusal.NotConfirmed _ -> new NotConfirmed();
+            case Refusal.TransferInProgress _ -> new NotLeader(Optional.empty());
+            case Refusal.ChangeInProgress _ -> new ChangeInProgress();
+            case Refusal.LeadershipNotBegun _ -> new NotConfirmed();
+            case Refusal.InvalidChange invalid -> new InvalidChange(invalid);
+            case Refusal.WouldLoseQuorum _ -> new WouldLoseQuorum();
+            case Refusal.TransferFailed _ -> new TransferTimedOut();
+        };
+    }
+}

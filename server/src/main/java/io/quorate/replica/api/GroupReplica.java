@@ -1,0 +1,43 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.NodeId;
+
+import java.util.Queue;
+
+/**
+ * A node's replica of one consensus group or ring, as the node's loop drives it. One loop owns it,
+ * and it never blocks.
+ */
+public interface GroupReplica {
+
+    /**
+     * Runs one turn.
+     *
+     * @param now the loop's monotonic clock, in nanoseconds
+     * @param inputs the waiting inputs; empty afterwards
+     */
+    void turn(long now, Queue<ReplicaInput> inputs);
+
+    /**
+     * When the replica needs its next {@link ReplicaInput.Tick}, on the clock of its turns. The
+     * loop asks after each turn. The first turn has a tick, and so has every turn for which this
+     * time has come. An early tick does no harm.
+     */
+    long wakeNanos();
+
+    /** Whether this node leads the group. */
+    default boolean leads() {
+        return false;
+    }
+
+    /** Whether a member may be made the group's leader, as far as this node knows. */
+    default boolean mayLead(NodeId member) {
+        return true;
+    }
+
+    /** The number of client requests that wait or are in flight. */
+    int requestsInFlight();
+
+    /** Refuses a request because the node's limit of requests in flight is reached. */
+    void refuse(ReplicaInput.Request request);
+}

@@ -1,0 +1,33 @@
+package io.quorate.replica.api;
+
+import io.quorate.replica.snapshot.SnapshotProgress;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The work that a replica has in flight, for metrics and status.
+ *
+ * @param reads client reads that wait for a response
+ * @param sessionReads those of them that wait for their session's floor
+ * @param sessionWaits reads that have had to wait for their session's floor since the start
+ * @param watches open watches
+ * @param watchesBehind those of them that read old changes from the store
+ * @param sending the snapshots that this node sends to other members
+ * @param receiving the snapshot that this node receives
+ * @param scrubBytes the bytes that the current scrub has read; 0 if there is none
+ */
+public record InFlightStats(
+        int reads,
+        int sessionReads,
+        long sessionWaits,
+        int watches,
+        int watchesBehind,
+        List<SnapshotProgress> sending,
+        Optional<SnapshotProgress> receiving,
+        long scrubBytes) {
+
+    /** No work in flight. */
+    public static final InFlightStats NONE =
+            new InFlightStats(0, 0, 0, 0, 0, List.of(), Optional.empty(), 0);
+}

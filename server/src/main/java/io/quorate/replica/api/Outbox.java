@@ -1,0 +1,25 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.PeerMessage;
+
+/**
+ * Sends messages to peers. Messages may be lost: an outbox is bounded, and drops messages when it
+ * is full.
+ */
+public interface Outbox {
+
+    /** Takes a message; it leaves at the latest with the next {@link #flush}. */
+    void send(GroupId group, NodeId to, PeerMessage message);
+
+    /**
+     * Sets the members with which this node exchanges messages from now on. The replica calls this
+     * before anything else in its first turn.
+     */
+    default void connect(Members members) {}
+
+    /** Sends the messages taken so far, in one batch for each peer. */
+    void flush();
+}

@@ -1,0 +1,13 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.state.KeyValueMachine;
+
+/** The callback for a read. The replica calls exactly one of the two methods, once, on its loop. */
+public interface ReadCallback {
+
+    /** The state is as current as the read requires. Read it now, and return quickly. */
+    void serve(KeyValueMachine state, ReplicaPosition position);
+
+    /** The replica could not serve the read at the required consistency. */
+    void failed(Failure failure);
+}

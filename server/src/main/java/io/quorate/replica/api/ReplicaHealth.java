@@ -1,0 +1,40 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.engine.PeerMessage;
+
+/** The health of one member's replica of a group: its worst problem, if it has any. */
+public enum ReplicaHealth {
+    FIT("is fit"),
+    /** The whole group has this problem, so no other member would be a better leader. */
+    DIVIDED("has found that the members' data differs"),
+    BEHIND("is catching up"),
+    STORE_STALLED("has a store that takes no writes"),
+    DISK_STALLED("has a disk that hangs"),
+    DISK_FULL("has a full disk"),
+    CORRUPT("has wrong data"),
+    STOPPING("is stopping");
+
+    /** Tells another member the sender's health. It is a hint, on which safety never rests. */
+    public record Report(ReplicaHealth health) implements PeerMessage {
+        @Override
+        public int bytes() {
+            return 16;
+        }
+    }
+
+    private final String predicate;
+
+    ReplicaHealth(String predicate) {
+        this.predicate = predicate;
+    }
+
+    /** Whether such a member may lead the group. */
+    public boolean mayLead() {
+        return this == FIT || this == DIVIDED;
+    }
+
+    /** The words that follow the member's name in a sentence. */
+    public String predicate() {
+        return predicate;
+    }
+}

@@ -1,0 +1,204 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.session.Floor;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.replica.digest.ScrubReads;
+import io.quorate.replica.history.PurgePageResult;
+import io.quorate.replica.journal.SegmentBacklog;
+import io.quorate.replica.snapshot.SnapshotResult;
+import io.quorate.replica.watch.WatchSignal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/**
+ * An input that reaches a replica between two turns: a client request, a peer's message, a tick or
+ * the result of disk work.
+ */
+public sealed interface ReplicaInput {
+
+    /** A client's request. An overloaded replica refuses only these inputs. */
+    sealed interface Request extends ReplicaInput {
+
+        /** Tells the caller that the request was not done, and why. */
+        default void refuse(Failure why) {
+            switch (this) {
+                case Write write -> write.callback().failed(why);
+                case Change change -> change.callback().failed(why);
+                case Transfer transfer -> transfer.callback().failed(why);
+                case RingCall call -> call.callback().failed(why);
+                case ReadRequest read -> read.callback().failed(why);
+            }
+        }
+    }
+
+    /**
+     * A command to be replicated.
+     *
+     * @param command in the state machine's encoding. The caller must validate it first, because
+     *     nothing checks it after this point
+     */
+    record Write(Bytes command, WriteCallback callback) implements Request {}
+
+    /** A request to a quorum keyspace. */
+    record RingCall(RingRequest call, RingCallback callback) implements Request {}
+
+    /** A cluster update for a quorum keyspace, such as new members. Consensus groups ignore it. */
+    record RingUpdate(ClusterUpdate update) implements ReplicaInput {}
+
+    /** A change of the membership. */
+    record Change(MembershipChange change, ChangeCallback callback) implements Request {}
+
+    /**
+     * A change of the leader.
+     *
+     * @param to the voter that will lead; if empty, the voter with the longest log
+     */
+    record Transfer(Optional<NodeId> to, ChangeCallback callback) implements Request {}
+
+    /**
+     * A read of the state machine. The replica serves it on the loop, as soon as the read's
+     * condition holds.
+     */
+    sealed interface ReadRequest extends Request {
+
+        /** The callback for the result. */
+        ReadCallback callback();
+    }
+
+    /** A read of the state as it is now. */
+    record Read(ReadLevel level, ReadCallback callback) implements ReadRequest {}
+
+    /**
+     * A read of the state as it was at a revision. The replica serves it as soon as this node has
+     * applied that revision.
+     *
+     * @param revision at least 1. The read fails with {@link Failure.FutureRevision} if no write
+     *     has made the revision yet, and with {@link Failure.Compacted} if the revision was
+     *     compacted
+     */
+    record ReadAtRevision(long revision, ReadCallback callback) implements ReadRequest {}
+
+    /**
+     * A read of this node's current state, as soon as the node has applied a revision.
+     *
+     * @param revision at least 1. The read fails with {@link Failure.FutureRevision} if no write
+     *     has made the revision yet
+     */
+    record ReadAtLeast(long revision, ReadCallback callback) implements ReadRequest {}
+
+    /**
+     * A session's read of this node's current state, as soon as that state includes everything that
+     * the session has seen.
+     *
+     * @param floor the epoch and revision that the state must have reached. The read fails with
+     *     {@link Failure.FutureFloor} if no member can have reached them
+     * @param waitNanosMax how long the read may wait for that; after this time it fails with {@link
+     *     Failure.Behind}
+     */
+    record ReadSession(Floor floor, long waitNanosMax, ReadCallback callback)
+            implements ReadRequest {}
+
+    /**
+     * A read of this node's current state, as soon as the node knows that the state is fresh
+     * enough.
+     *
+     * @param stalenessNanosMax the state must include every write that was acknowledged at least
+     *     this long before the read arrived
+     */
+    record ReadBounded(long stalenessNanosMax, ReadCallback callback) implements ReadRequest {}
+
+    /** How current a read must be. */
+    enum ReadLevel {
+        /** It sees every write that was acknowledged before it arrived. */
+        LINEARIZABLE,
+        /** It sees what this node has applied. */
+        EVENTUAL
+    }
+
+    /** Time has passed. */
+    record Tick() implements ReplicaInput {}
+
+    /** A peer's message. */
+    record FromPeer(NodeId from, PeerMessage message) implements ReplicaInput {}
+
+    /**
+     * A peer connected and introduced itself, before its first message. This node also reports
+     * itself when it starts.
+     *
+     * @param incarnation of its data directory
+     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
+     *     supports
+     */
+    record PeerConnected(NodeId node, long incarnation, int clusterVersion)
+            implements ReplicaInput {}
+
+    /** The connection on which a peer sends to this node was closed. */
+    record PeerClosed(NodeId peer) implements ReplicaInput {}
+
+    /**
+     * The failure detector's view: these members seem not to respond, and all others do. That is a
+     * guess: nothing may depend on it for safety.
+     */
+    record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements ReplicaInput {}
+
+    /** Everything up to this ticket is durable. */
+    record Persisted(long ticket) implements ReplicaInput {}
+
+    /** Entries read back from the journal. */
+    record Fetched(long ticket, List<Entry> entries) implements ReplicaInput {}
+
+    /**
+     * The replica's entries retain old segments of the node's journal. However little it writes
+     * itself, it has to flush and release them in time.
+     */
+    record JournalBacklog(SegmentBacklog backlog) implements ReplicaInput {}
+
+    /** Whether the journal has free space for new entries. */
+    record JournalSpace(boolean hasSpace) implements ReplicaInput {}
+
+    /**
+     * Whether the disk hangs: records have waited for a second, and the journal has made nothing
+     * durable although it has free space. They are still written if the disk wakes up.
+     */
+    record DiskStall(boolean isStalled) implements ReplicaInput {}
+
+    /** The state machine's state is durable through this entry. */
+    record Flushed(LogId durableApplied) implements ReplicaInput {}
+
+    /** A snapshot operation on disk has finished. */
+    record FromSnapshotStore(SnapshotResult callback) implements ReplicaInput {}
+
+    /** A scrub of the store made progress. */
+    record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ReplicaInput {}
+
+    /**
+     * A caller asks whether the members' states are equal. The members compare them after an entry
+     * that they apply from now on.
+     */
+    record CheckDigests(DigestCallback callback) implements ReplicaInput {}
+
+    /** The store read a page of the history that is to be purged. */
+    record HistoryRead(PurgePageResult read) implements ReplicaInput {}
+
+    /** Something happened to a watch. */
+    record FromWatch(WatchSignal signal) implements ReplicaInput {}
+
+    /**
+     * The node will stop. A ring takes no more writes from other members, and a group is no longer
+     * given to this node.
+     */
+    record Drain() implements ReplicaInput {}
+
+    /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
+    record Stop() implements ReplicaInput {}
+}

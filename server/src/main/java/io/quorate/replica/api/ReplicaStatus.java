@@ -1,0 +1,22 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.replica.history.HistoryStatus;
+
+/**
+ * A replica's status after a turn.
+ *
+ * @param engine what its engine knows
+ * @param appliedIndex the last entry that its state machine has applied
+ * @param revision the revision of its state machine
+ * @param requestsInFlight client requests that wait for a response
+ * @param history the progress of purging old history
+ * @param inFlight waiting reads, open watches and snapshots in transfer
+ */
+public record ReplicaStatus(
+        EngineStatus engine,
+        long appliedIndex,
+        long revision,
+        int requestsInFlight,
+        HistoryStatus history,
+        InFlightStats inFlight) {}

@@ -1,0 +1,13 @@
+package io.quorate.replica.api;
+
+import io.quorate.core.dynamo.api.RingReply;
+
+/** The callback for a call to a quorum keyspace. One method is called once, on the loop. */
+public interface RingCallback {
+
+    /** The ring has responded. */
+    void replied(RingReply reply);
+
+    /** The node refused the call before the ring saw it. */
+    void failed(Failure failure);
+}

@@ -1,0 +1,401 @@
+package io.quorate.replica.digest;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestReport;
+import io.quorate.core.command.DigestReport.Result;
+import io.quorate.core.command.DigestReports;
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.replica.snapshot.ByteRateLimiter;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Detects data corruption and divergence: checks that this replica's state matches its log. Each
+ * member computes the digest of its state after one particular entry, and reports it to the leader.
+ * The leader writes all reports into the log as one entry, and the next reports describe the states
+ * after that entry. So all members see the same reports and reach the same verdict, and a
+ * comparison costs one entry. A leader writes one only while a member needs a comparison, so an
+ * idle group writes nothing.
+ *
+ * <p>A member replaces its state only if it differs from a majority's, and only with an intact
+ * state from that majority. Its log is still good, so the member continues to vote and to
+ * acknowledge entries. But its state is quarantined: it does not serve it, does not lead and sends
+ * no snapshots.
+ */
+public final class CorruptionChecker implements Timed {
+
+    /** The replica, as the checker needs it. */
+    public interface Owner {
+
+        /** Sends a message, which may be lost. */
+        void send(NodeId to, DigestMessage message);
+
+        /** Proposes a command, and calls back when it is applied or has failed. */
+        void propose(Bytes command, Runnable done);
+
+        /** Requests from a member a snapshot that ends after the last entry applied here. */
+        void requestState(NodeId member);
+
+        /**
+         * The index at which the state that the node started with was installed from a snapshot, or
+         * 0.
+         */
+        long initialSnapshotIndex();
+
+        /** Whether a snapshot is arriving. */
+        boolean isReceiving();
+
+        /** Quarantines the state: stops serving it. */
+        void quarantined();
+
+        /** Serves the same state again. */
+        void cleared();
+
+        /** Reports an event. */
+        void event(DigestEvent event);
+    }
+
+    /** How long a member may take to begin sending its state before another one is asked. */
+    private static final long STATE_REQUEST_NANOS = 1_000_000_000L;
+
+    /**
+     * The {@link ClusterVersion} from which every member requests a comparison from its leader when
+     * it needs one.
+     */
+    private static final int ON_DEMAND_VERSION = ClusterVersion.WITH_GROUPS;
+
+    /** How many callers may wait for a comparison. */
+    private static final int WAITERS_MAX = 64;
+
+    /**
+     * All reports of the entry after next were made after now. No earlier entry guarantees that.
+     */
+    private static final int COMPARISONS_TO_AWAIT = 2;
+
+    private static final class Waiter {
+        final Consumer<DigestStatus> callback;
+        int left = COMPARISONS_TO_AWAIT;
+
+        Waiter(Consumer<DigestStatus> callback) {
+            this.callback = callback;
+        }
+    }
+
+    /** What this process knows about the rows of its store. */
+    private enum RowStatus {
+        UNREAD,
+        /** Not read yet, and an earlier process has reported corruption. */
+        DOUBTED,
+        SOUND,
+        ROTTEN
+    }
+
+    private static final SortedSet<NodeId> NOBODY =
+            Collections.unmodifiableSortedSet(new TreeSet<>());
+
+    private final NodeId self;
+    private final EngineView engineView;
+    private final KeyValueMachine state;
+    private final DigestLimits limits;
+    private final Owner owner;
+    private final Scrubber scrubber;
+    private final RepairSources sources;
+    private final Throttle compareThrottle;
+    private final Throttle requestThrottle;
+    private final Throttle confirmThrottle;
+    private final Throttle stateRequestThrottle = new Throttle(STATE_REQUEST_NANOS);
+    private final ReportCollector collector = new ReportCollector();
+    private final List<Waiter> waiters = new ArrayList<>();
+
+    private RowStatus rows = RowStatus.UNREAD;
+    private long installedIndex;
+
+    /** The members whose states are right, if this one has to be replaced; otherwise empty. */
+    private SortedSet<NodeId> majority = NOBODY;
+
+    private boolean isRequested;
+    private boolean isInFlight;
+
+    public CorruptionChecker(
+            NodeId self,
+            EngineView engineView,
+            KeyValueMachine state,
+            ScrubReads scrubReads,
+            DigestLimits limits,
+            ByteRateLimiter scrubRate,
+            BudgetShare scans,
+            Owner owner) {
+        this.self = self;
+        this.engineView = engineView;
+        this.state = state;
+        this.limits = limits;
+        this.owner = owner;
+        this.sources = new RepairSources(self, engineView);
+        this.compareThrottle = new Throttle(limits.periodNanos());
+        this.requestThrottle = new Throttle(limits.periodNanos());
+        this.confirmThrottle = new Throttle(limits.periodNanos());
+        this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
+        this.installedIndex = owner.initialSnapshotIndex();
+        // No entry is applied to a state after the one that quarantined it. A state that has come
+        // further is another one, from a member that had applied that entry and was not suspected.
+        if (state.isJustCompared()) applyVerdict();
+    }
+
+    /**
+     * Continues with the verdict that the state already contains. The owner must be ready for
+     * calls.
+     */
+    public void begin() {
+        if (!isHealthy()) quarantine();
+    }
+
+    /** Whether the state may be served, as far as this node knows. */
+    public boolean isHealthy() {
+        return !hasCorruptRows() && !awaitsReplacement();
+    }
+
+    private boolean hasCorruptRows() {
+        return rows == RowStatus.DOUBTED || rows == RowStatus.ROTTEN;
+    }
+
+    /** Whether this state is waiting to be replaced. No entries are applied to it. */
+    public boolean awaitsReplacement() {
+        return !majority.isEmpty();
+    }
+
+    /**
+     * Whether the members' states differ and nobody can tell which is right. The cluster then takes
+     * no writes.
+     */
+    public boolean isDiverged() {
+        return state.digestVerdict() instanceof DigestVerdict.Diverged;
+    }
+
+    /**
+     * Whether enough states would still be healthy after a change of the voters, as far as this
+     * node knows.
+     */
+    public boolean allows(TargetMembership target) {
+        return state.digestVerdict()
+                .allows(engineView.members().target().voters().keySet(), target.voters().keySet());
+    }
+
+    /** Whether a snapshot from this member is acceptable. */
+    public boolean mayComeFrom(NodeId member) {
+        return majority.isEmpty() || sources.accepts(member, majority);
+    }
+
+    /** The current status. */
+    public DigestStatus status() {
+        return new DigestStatus(
+                state.digestReports(),
+                state.digestVerdict(),
+                isHealthy(),
+                state.applied().index(),
+                state.digest(),
+                scrubber.bytes());
+    }
+
+    /** The bytes that the current scrub has read; 0 if there is none. */
+    public long scrubBytes() {
+        return scrubber.bytes();
+    }
+
+    /** Calls back after a comparison that began after this call. */
+    public void awaitComparison(Consumer<DigestStatus> callback) {
+        boolean cannotWait = awaitsReplacement() || waiters.size() >= WAITERS_MAX;
+        if (cannotWait) callback.accept(status());
+        else waiters.add(new Waiter(callback));
+    }
+
+    /** Completes all waiting calls, because the node is stopping. */
+    public void stop() {
+        waiters.forEach(waiter -> waiter.callback.accept(status()));
+        waiters.clear();
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        scrubber.tick(nowNanos);
+        if (shouldCompare() && compareThrottle.tryAcquire(nowNanos)) compare();
+        if (shouldRequestComparison() && requestThrottle.tryAcquire(nowNanos)) {
+            owner.send(engineView.leader().orElseThrow(), DigestMessage.comparisonRequest(claim()));
+        }
+        if (shouldRequestState() && stateRequestThrottle.tryAcquire(nowNanos)) {
+            owner.requestState(sources.next(majority));
+        }
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        scrubber.arm(alarm);
+        compareThrottle.arm(alarm, this::shouldCompare);
+        requestThrottle.arm(alarm, this::shouldRequestComparison);
+        stateRequestThrottle.arm(alarm, this::shouldRequestState);
+    }
+
+    /** Reports once a period that the last comparison still holds. Heartbeats bring the turns. */
+    public void turnEnds(long nowNanos) {
+        boolean isCurrent =
+                engineView.leader().isPresent()
+                        && state.applied().index() == engineView.commitIndex();
+        if (isCurrent && confirmThrottle.tryAcquire(nowNanos) && !needsComparison())
+            reportVerdict();
+    }
+
+    private boolean shouldCompare() {
+        if (!limits.compares() || !engineView.leads() || isInFlight) return false;
+        return isRequested || !comparesOnDemand() || needsComparison();
+    }
+
+    private boolean shouldRequestComparison() {
+        boolean follows = !engineView.leads() && engineView.leader().isPresent();
+        return limits.compares() && follows && comparesOnDemand() && needsComparison();
+    }
+
+    private boolean shouldRequestState() {
+        return awaitsReplacement() && !owner.isReceiving();
+    }
+
+    private boolean comparesOnDemand() {
+        return state.clusterVersion() >= ON_DEMAND_VERSION;
+    }
+
+    /** Whether a caller waits, or the last comparison does not show that this state is right. */
+    private boolean needsComparison() {
+        if (!waiters.isEmpty() || !(state.digestVerdict() instanceof DigestVerdict.Consistent))
+            return true;
+        for (DigestReport report : state.digestReports().all()) {
+            if (report.node().equals(self)) return !report.result().equals(claim());
+        }
+        return true;
+    }
+
+    /** Proposes the command that compares all states. */
+    private void compare() {
+        isInFlight = true;
+        isRequested = false;
+        DigestReports all = collector.of(engineView.members());
+        if (state.clusterVersion() == ClusterVersion.FIRST) all = all.inVersion1Format();
+        owner.propose(
+                CommandCodec.encode(new Command.CompareDigests(all)), () -> isInFlight = false);
+    }
+
+    /** A command that compares digests was applied, as the last of its batch. */
+    public void applied(long index, Bytes command) {
+        if (!CommandCodec.comparesDigests(command)) return;
+        boolean wasHealthy = isHealthy();
+        reportVerdict();
+        requestThrottle.reset();
+        applyVerdict();
+        if (wasHealthy && !isHealthy()) quarantine();
+        // A state that is waiting to be replaced may be gone before its report is in the log.
+        if (!awaitsReplacement()) sendReport(index);
+        notifyWaiters();
+    }
+
+    /**
+     * Applies the verdict to this node. Reports that arrived with a snapshot describe the state
+     * before it, so they do not count. If this node is corrupt without a majority against it, it
+     * has reported the corruption itself. After a restart it may have forgotten that, so it reports
+     * the corruption again until it has read its rows.
+     */
+    private void applyVerdict() {
+        if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))
+            return;
+        if (!nodes.contains(self) || state.digestReports().index() <= installedIndex) return;
+        if (matching.isEmpty() && rows == RowStatus.UNREAD) rows = RowStatus.DOUBTED;
+        majority = matching;
+    }
+
+    private void quarantine() {
+        owner.event(new DigestEvent.Quarantined(majority));
+        owner.quarantined();
+    }
+
+    private void reportVerdict() {
+        owner.event(new DigestEvent.Compared(state.digestReports().index(), state.digestVerdict()));
+    }
+
+    private Result claim() {
+        var computed = new Result.Computed(state.revision(), state.digest());
+        return hasCorruptRows() ? new Result.Corrupt(Optional.of(computed)) : computed;
+    }
+
+    private void sendReport(long index) {
+        Result claim = claim();
+        collector.add(index, self, claim);
+        if (engineView.leads()) return;
+        engineView
+                .leader()
+                .ifPresent(leader -> owner.send(leader, new DigestMessage(index, claim)));
+    }
+
+    private void notifyWaiters() {
+        for (Waiter waiter : List.copyOf(waiters)) {
+            if (--waiter.left > 0 && !awaitsReplacement()) continue;
+            waiters.remove(waiter);
+            waiter.callback.accept(status());
+        }
+    }
+
+    /** Takes a member's report on its state, or its request for a comparison. */
+    public void receive(NodeId from, DigestMessage message) {
+        if (message.isComparisonRequest()) isRequested = true;
+        else collector.add(message.index(), from, message.claim());
+    }
+
+    /** The disk is full, and a scrub's view would keep the space of removed rows. */
+    public void pauseScrubs() {
+        scrubber.pause();
+    }
+
+    public void resumeScrubs() {
+        scrubber.resume();
+    }
+
+    /** A step of a scrub has finished. */
+    public void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
+        scrubber.read(nowNanos, scan, progress);
+    }
+
+    private void scrubbed(DigestEvent.Scrubbed done) {
+        owner.event(done);
+        if (done.result() == DigestEvent.Result.BROKEN_OFF || rows == RowStatus.ROTTEN) return;
+        boolean wasHealthy = isHealthy();
+        rows = done.result() == DigestEvent.Result.SOUND ? RowStatus.SOUND : RowStatus.ROTTEN;
+        if (wasHealthy && !isHealthy()) quarantine();
+        if (!wasHealthy && isHealthy()) {
+            owner.event(new DigestEvent.Cleared());
+            owner.cleared();
+        }
+    }
+
+    /** A snapshot has replaced the state. Its rows were checked before. */
+    public void installed() {
+        if (!isHealthy()) owner.event(new DigestEvent.Replaced());
+        rows = RowStatus.SOUND;
+        majority = NOBODY;
+        sources.reset();
+        stateRequestThrottle.reset();
+        installedIndex = state.applied().index();
+        scrubber.abort();
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.replica.digest;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineView;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The members from which a corrupt state may be repaired: those of the majority that has outvoted
+ * it. The member applies no later verdict, so it never learns of another majority. If all of them
+ * are removed, it takes the leader's state, as a new member would.
+ */
+final class RepairSources {
+
+    private final NodeId self;
+    private final EngineView engineView;
+    private final Set<NodeId> substitutes = new TreeSet<>();
+    private Optional<NodeId> lastRequested = Optional.empty();
+
+    RepairSources(NodeId self, EngineView engineView) {
+        this.self = self;
+        this.engineView = engineView;
+    }
+
+    /**
+     * Whether this member's state is acceptable. A transfer may outlast its sender's leadership.
+     */
+    boolean accepts(NodeId member, SortedSet<NodeId> majority) {
+        substitute(majority).ifPresent(substitutes::add);
+        return majority.contains(member) || substitutes.contains(member);
+    }
+
+    /** The member to request a snapshot from next. The members of the majority take turns. */
+    NodeId next(SortedSet<NodeId> majority) {
+        NodeId next = substitute(majority).orElseGet(() -> afterTheLast(majority));
+        lastRequested = Optional.of(next);
+        return next;
+    }
+
+    /** The state was replaced. */
+    void reset() {
+        substitutes.clear();
+        lastRequested = Optional.empty();
+    }
+
+    private Optional<NodeId> substitute(SortedSet<NodeId> majority) {
+        if (!majority.stream().allMatch(engineView.members()::isRemoved)) return Optional.empty();
+        return engineView.leader().filter(leader -> !leader.equals(self));
+    }
+
+    private NodeId afterTheLast(SortedSet<NodeId> majority) {
+        for (NodeId member : majority) {
+            if (lastRequested.isEmpty() || member.compareTo(lastRequested.get()) > 0) return member;
+        }
+        return majority.first();
+    }
+}

@@ -1,0 +1,156 @@
+package io.quorate.replica.digest;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.BudgetShare;
+import io.quorate.core.Timed;
+import io.quorate.core.command.Digest;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.replica.snapshot.ByteRateLimiter;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Finds bit rot in the background: reads all rows that the digest covers, at a bounded rate, and
+ * compares their digest with the one that is stored. A row that is corrupted on the disk changes
+ * only the first of the two. The scrub reads a view, so later writes do not matter.
+ */
+final class Scrubber implements Timed {
+
+    /** How much one step reads, and the rest of its last row. Other work waits for it. */
+    static final int STEP_BYTES = 128 << 10;
+
+    /** How often a group checks whether it is its turn. */
+    private static final long WAIT_NANOS = 1_000_000_000;
+
+    private static final class Run {
+        final DigestScan scan;
+        final Digest expected;
+        final long beganNanos;
+        boolean isReading;
+        long bytes;
+
+        Run(KeyValueView view, long nowNanos) {
+            this.expected = view.digest();
+            this.scan = view.scan();
+            this.beganNanos = nowNanos;
+        }
+    }
+
+    private final KeyValueMachine state;
+    private final ScrubReads port;
+    private final DigestLimits limits;
+    private final Consumer<DigestEvent.Scrubbed> ended;
+    private final ByteRateLimiter rate;
+    private final BudgetShare scans;
+    private Optional<Run> run = Optional.empty();
+    private boolean hasRun;
+    private boolean isPaused;
+    private long endedNanos;
+
+    /**
+     * @param scans counts the node's scrubs
+     * @param ended receives the result of each scrub
+     */
+    Scrubber(
+            KeyValueMachine state,
+            ScrubReads port,
+            DigestLimits limits,
+            ByteRateLimiter rate,
+            BudgetShare scans,
+            Consumer<DigestEvent.Scrubbed> ended) {
+        this.state = state;
+        this.port = port;
+        this.limits = limits;
+        this.ended = ended;
+        this.rate = rate;
+        this.scans = scans;
+    }
+
+    /** The bytes that the current scrub has read. */
+    long bytes() {
+        return run.map(now -> now.bytes).orElse(0L);
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        if (isPaused || limits.scrubBytesPerSecond() == 0) return;
+        if (run.isEmpty()) {
+            if (hasRun && nowNanos - endedNanos < limits.scrubPauseNanos()) return;
+            if (state.applied().index() == 0) return;
+            if (scans.capacity() == 0) return;
+            scans.hold(1);
+            hasRun = true;
+            run = Optional.of(new Run(state.view(), nowNanos));
+            rate.begin(nowNanos);
+        }
+        rate.refill(nowNanos);
+        readNext();
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (isPaused || limits.scrubBytesPerSecond() == 0 || state.applied().index() == 0) return;
+        if (scans.capacity() == 0) alarm.after(WAIT_NANOS);
+        else if (!hasRun) alarm.atOnce();
+        else if (run.isEmpty()) alarm.at(endedNanos + limits.scrubPauseNanos());
+        else if (!run.get().isReading) rate.arm(alarm);
+    }
+
+    private void readNext() {
+        Run now = run.orElseThrow();
+        if (now.isReading || rate.isExhausted()) return;
+        now.isReading = true;
+        port.scrub(now.scan, STEP_BYTES);
+    }
+
+    /** A step has finished. If the scrub was aborted, this step was its last. */
+    void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
+        if (run.isEmpty() || run.get().scan != scan) {
+            scan.close();
+            return;
+        }
+        run.get().isReading = false;
+        rate.spend(scan.bytes() - run.get().bytes);
+        run.get().bytes = scan.bytes();
+        switch (progress) {
+            case MORE -> readNext();
+            case CLOSED -> end(nowNanos, DigestEvent.Result.BROKEN_OFF);
+            case OVER -> {
+                boolean matches = scan.digest().equals(run.get().expected);
+                end(nowNanos, matches ? DigestEvent.Result.SOUND : DigestEvent.Result.ROTTEN);
+            }
+        }
+    }
+
+    private void end(long nowNanos, DigestEvent.Result result) {
+        Run finished = run.orElseThrow();
+        run = Optional.empty();
+        scans.hold(0);
+        endedNanos = nowNanos;
+        finished.scan.close();
+        ended.accept(
+                new DigestEvent.Scrubbed(
+                        finished.scan.bytes(), nowNanos - finished.beganNanos, result));
+    }
+
+    /** Ends the scrub, because the state was replaced. The next one begins with the new state. */
+    void abort() {
+        run.filter(now -> !now.isReading).ifPresent(now -> now.scan.close());
+        run = Optional.empty();
+        scans.hold(0);
+        hasRun = false;
+    }
+
+    /** Aborts the current scrub, and begins none until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+        if (run.isPresent()) abort();
+    }
+
+    void resume() {
+        isPaused = false;
+    }
+}

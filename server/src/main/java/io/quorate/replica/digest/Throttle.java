@@ -1,0 +1,45 @@
+package io.quorate.replica.digest;
+
+import io.quorate.core.Alarm;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Throttles an action: lets it happen at most once a period. The first time it may happen at once.
+ */
+final class Throttle {
+
+    private final long periodNanos;
+    private boolean hasHappened;
+    private long lastNanos;
+
+    Throttle(long periodNanos) {
+        this.periodNanos = periodNanos;
+    }
+
+    /** Whether it may happen now. If so, the next period begins. */
+    boolean tryAcquire(long nowNanos) {
+        if (isWithinPeriod(nowNanos)) return false;
+        hasHappened = true;
+        lastNanos = nowNanos;
+        return true;
+    }
+
+    /** Ends the period early. */
+    void reset() {
+        hasHappened = false;
+    }
+
+    /**
+     * Sets the alarm to when it may happen. Whether it is wanted is checked only after the period,
+     * because that costs more in each turn than one needless turn.
+     */
+    void arm(Alarm alarm, BooleanSupplier isWanted) {
+        if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);
+        else if (isWanted.getAsBoolean()) alarm.atOnce();
+    }
+
+    private boolean isWithinPeriod(long nowNanos) {
+        return hasHappened && nowNanos - lastNanos < periodNanos;
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.RowWriter;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Splits a large {@link RedoRecord} into the payloads of several entries, and joins them again. A
+ * row can have 7 MiB, and a journal with small segments takes no entry above 2 MiB. A crash may
+ * keep only the first fragments, which then count for nothing.
+ */
+public final class RedoFragments {
+
+    /** The first byte of a fragment. No redo begins with one of these. */
+    private static final int FIRST = 0x7D;
+
+    private static final int MIDDLE = 0x7E;
+    private static final int LAST = 0x7F;
+
+    private final List<Bytes> open = new ArrayList<>();
+
+    /** The redo itself if it is small enough. Each result has an array of just its size. */
+    static List<Bytes> split(Bytes redo, int bytesMax) {
+        if (redo.size() <= bytesMax) return List.of(Bytes.wrap(redo.toArray()));
+        List<Bytes> fragments = new ArrayList<>();
+        for (int from = 0; from < redo.size(); from += bytesMax) {
+            int to = Math.min(from + bytesMax, redo.size());
+            int kind = from == 0 ? FIRST : to == redo.size() ? LAST : MIDDLE;
+            var fragment = new RowWriter(1 + to - from).unsignedByte(kind);
+            fragments.add(fragment.raw(redo.slice(from, to)).done());
+        }
+        return fragments;
+    }
+
+    /** Whether a payload is a whole redo, or the last fragment of one. */
+    public static boolean completes(Bytes payload) {
+        return payload.at(0) != FIRST && payload.at(0) != MIDDLE;
+    }
+
+    /** Takes a payload that does not complete a redo. */
+    public void add(Bytes fragment) {
+        if (fragment.at(0) == FIRST) open.clear();
+        open.add(content(fragment));
+    }
+
+    /** The redo that a payload completes. */
+    public Bytes completedBy(Bytes payload) {
+        if (payload.at(0) != LAST) return payload;
+        var redo = new RowWriter(open.stream().mapToInt(Bytes::size).sum() + payload.size());
+        open.forEach(redo::raw);
+        return redo.raw(content(payload)).done();
+    }
+
+    void clear() {
+        open.clear();
+    }
+
+    private static Bytes content(Bytes fragment) {
+        return fragment.slice(1, fragment.size());
+    }
+}

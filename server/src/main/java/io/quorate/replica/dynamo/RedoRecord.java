@@ -1,0 +1,168 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingCodec;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.RingEffect;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.StoreEdit;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The redo record that a ring writes to the journal: the store's batch itself. So applying it, at
+ * once or after a crash, reads nothing and decides nothing.
+ */
+public final class RedoRecord {
+
+    private static final int END = 0;
+    private static final int PUT = 1;
+    private static final int DELETE = 2;
+    private static final int DELETE_RANGE = 3;
+    private static final int USUAL_BYTES = 512;
+
+    /** So many hints in a row are deleted as a range. */
+    private static final int RANGE_HINTS_MIN = 16;
+
+    /** Changes no row. */
+    static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
+
+    private final RowWriter to = new RowWriter(USUAL_BYTES);
+    private final Map<Integer, List<DotSet.Run>> droppedHints = new TreeMap<>();
+
+    private RedoRecord() {}
+
+    /**
+     * @param journalledVersion that of the last ring that an entry has had
+     */
+    static Bytes encode(RingEffect.Persist persist, long journalledVersion) {
+        var redo = new RedoRecord();
+        persist.edits().forEach(redo::add);
+        redo.droppedHints.forEach((seat, runs) -> redo.dropHints(seat, DotSet.of(runs)));
+        RingMetadata metadata = persist.metadata();
+        redo.put(
+                ColumnFamily.META,
+                RingStoreLayout.LEDGER,
+                value -> RingMetadataCodec.write(value, metadata));
+        if (metadata.ring().version() != journalledVersion) {
+            redo.put(
+                    ColumnFamily.META,
+                    RingStoreLayout.RING,
+                    value -> RingCodec.write(value, metadata.ring()));
+        }
+        return redo.to.unsignedByte(END).done();
+    }
+
+    private void add(StoreEdit edit) {
+        switch (edit) {
+            case StoreEdit.SetRow(Bytes key, Row after) -> {
+                Bytes storeKey = RingStoreLayout.storeKey(key);
+                if (after.equals(Row.NONE)) delete(ColumnFamily.LATEST, storeKey);
+                else put(ColumnFamily.LATEST, storeKey, value -> RowCodec.write(value, after));
+                if (after.hasTombstone()) put(ColumnFamily.META, storeKey, _ -> {});
+            }
+            case StoreEdit.DropTombstone(Bytes key) ->
+                    delete(ColumnFamily.META, RingStoreLayout.storeKey(key));
+            case StoreEdit.DropRow(Bytes key) -> {
+                delete(ColumnFamily.LATEST, RingStoreLayout.storeKey(key));
+                delete(ColumnFamily.META, RingStoreLayout.storeKey(key));
+            }
+            case StoreEdit.ListChange(Dot dot, Bytes key) ->
+                    put(
+                            ColumnFamily.CHANGES,
+                            RingStoreLayout.number(dot.number()),
+                            value -> value.raw(key));
+            case StoreEdit.DropChanges(DotSet dots) -> {
+                for (DotSet.Run run : dots.runs()) {
+                    deleteRange(
+                            ColumnFamily.CHANGES,
+                            RingStoreLayout.number(run.from()),
+                            RingStoreLayout.number(run.to()));
+                }
+            }
+            case StoreEdit.SetHint(Hint hint) ->
+                    put(
+                            ColumnFamily.HISTORY,
+                            RingStoreLayout.storeKey(hint.id()),
+                            value -> new RingMessageWriter(value).hint(hint));
+            case StoreEdit.DropHint(Hint.Id(int seat, Dot dot)) ->
+                    droppedHints
+                            .computeIfAbsent(seat, _ -> new ArrayList<>())
+                            .addAll(DotSet.of(dot).runs());
+        }
+    }
+
+    /**
+     * Each page of hints is read from the front, and RocksDB steps over every single delete there.
+     * It jumps over a range. No batch both sets and drops a hint, so these may come last.
+     */
+    private void dropHints(int seat, DotSet dots) {
+        for (DotSet.Run run : dots.runs()) {
+            if (run.to() - run.from() >= RANGE_HINTS_MIN) {
+                deleteRange(
+                        ColumnFamily.HISTORY,
+                        RingStoreLayout.hint(seat, run.from()),
+                        RingStoreLayout.hint(seat, run.to()));
+            } else {
+                for (long dot = run.from(); dot < run.to(); dot++)
+                    delete(ColumnFamily.HISTORY, RingStoreLayout.hint(seat, dot));
+            }
+        }
+    }
+
+    private void put(ColumnFamily family, Bytes storeKey, Consumer<RowWriter> content) {
+        var value = new RowWriter(USUAL_BYTES);
+        content.accept(value);
+        to.unsignedByte(PUT).choice(family).sized(storeKey).sized(value.done());
+    }
+
+    private void delete(ColumnFamily family, Bytes storeKey) {
+        to.unsignedByte(DELETE).choice(family).sized(storeKey);
+    }
+
+    private void deleteRange(ColumnFamily family, Bytes from, Bytes end) {
+        to.unsignedByte(DELETE_RANGE).choice(family).sized(from).sized(end);
+    }
+
+    /** Adds the changes to a batch, with the index of the entry that has completed them. */
+    public static void replay(long index, Bytes redo, StoreBatch batch) {
+        var from = new RowReader(redo, "an entry of a ring");
+        for (int kind = from.unsignedByte(); kind != END; kind = from.unsignedByte()) {
+            ColumnFamily family = from.choice(ColumnFamily.values());
+            Bytes storeKey = from.sized();
+            switch (kind) {
+                case PUT -> set(batch, family, storeKey, from.sized());
+                case DELETE -> batch.delete(family, storeKey);
+                case DELETE_RANGE -> batch.deleteRange(family, storeKey, from.sized());
+                default -> throw from.malformed("has the unknown change " + kind);
+            }
+        }
+        set(batch, ColumnFamily.META, RingStoreLayout.APPLIED, RingStoreLayout.number(index));
+    }
+
+    /** Adds the metadata and its ring to a batch, without an entry. */
+    static void set(StoreBatch batch, RingMetadata metadata) {
+        var encoded = new RowWriter(USUAL_BYTES);
+        RingMetadataCodec.write(encoded, metadata);
+        set(batch, ColumnFamily.META, RingStoreLayout.LEDGER, encoded.done());
+        var ring = new RowWriter(USUAL_BYTES);
+        RingCodec.write(ring, metadata.ring());
+        set(batch, ColumnFamily.META, RingStoreLayout.RING, ring.done());
+    }
+
+    private static void set(StoreBatch batch, ColumnFamily family, Bytes storeKey, Bytes value) {
+        batch.put(family, storeKey, value, RingStoreLayout.checksum(storeKey, value), Bytes.EMPTY);
+    }
+}

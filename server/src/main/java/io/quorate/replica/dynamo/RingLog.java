@@ -1,0 +1,174 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.dynamo.api.RingEffect;
+import io.quorate.core.dynamo.api.RingLimits;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.replica.api.JournalPort;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Writes a ring's entries to the journal, and applies them to the store. Entries of earlier starts
+ * are replayed first.
+ */
+final class RingLog {
+
+    /** How much a turn applies, and a fetch reads. */
+    private static final int TURN_BYTES_MAX = 2 << 20;
+
+    private static final long STALL_NANOS = 10_000_000;
+
+    private final GroupId group;
+    private final Store store;
+    private final StoreBatch batch;
+    private final JournalPort journal;
+    private final RingFlusher flusher;
+    private final int fragmentBytesMax;
+    private final RedoFragments pieces = new RedoFragments();
+    private final ArrayDeque<Entry> unapplied = new ArrayDeque<>();
+    private final List<JournalRecord> beforeNext = new ArrayList<>();
+
+    /** The last entry of past starts. The entry after it has ticket 1. */
+    private final long recoveredIndex;
+
+    private long lastIndex;
+    private long syncedIndex;
+    private long appliedIndex;
+    private long journalledVersion = -1;
+    private boolean hasHole;
+    private boolean isFetching;
+    private boolean isStalled;
+
+    RingLog(
+            GroupId group,
+            Store store,
+            RecoveredState recovered,
+            JournalPort journal,
+            RingFlusher flusher,
+            RingLimits limits) {
+        this.group = group;
+        this.store = store;
+        this.batch = store.batch();
+        this.journal = journal;
+        this.flusher = flusher;
+        this.fragmentBytesMax = limits.pageBytes() + limits.pageBytes() / 2;
+        hasHole = recovered.hole().isPresent();
+        appliedIndex = recovered.base().index();
+        if (recovered.tailFollows()) unapplied.addAll(recovered.tail());
+        else beforeNext.add(new JournalRecord.Rebased(recovered.base()));
+        recoveredIndex =
+                Stream.concat(
+                                recovered.skipped().lastOfTerms().stream(),
+                                unapplied.stream().map(Entry::id))
+                        .mapToLong(LogId::index)
+                        .reduce(appliedIndex, Math::max);
+        lastIndex = recoveredIndex;
+        syncedIndex = recoveredIndex;
+    }
+
+    boolean hasRecovered() {
+        return appliedIndex >= recoveredIndex;
+    }
+
+    /**
+     * Whether entries were lost. The next entry must remember that, because the journal will not.
+     */
+    boolean hasHole() {
+        return hasHole;
+    }
+
+    void append(RingEffect.Persist persist) {
+        RedoFragments.split(RedoRecord.encode(persist, journalledVersion), fragmentBytesMax)
+                .forEach(this::append);
+        journalledVersion = persist.metadata().ring().version();
+    }
+
+    private void append(Bytes payload) {
+        Entry entry = Entry.command(RingStore.TERM, ++lastIndex, payload);
+        unapplied.add(entry);
+        List<JournalRecord> records = new ArrayList<>(beforeNext);
+        records.add(new JournalRecord.Written(List.of(entry)));
+        if (hasHole && RedoFragments.completes(payload)) {
+            records.add(new JournalRecord.Repaired());
+            hasHole = false;
+        }
+        beforeNext.clear();
+        journal.persist(group, new Effect.Persist(lastIndex - recoveredIndex, records));
+    }
+
+    void onPersisted(long ticket) {
+        syncedIndex = recoveredIndex + ticket;
+    }
+
+    void onFetched(List<Entry> entries) {
+        InvariantViolation.require(
+                !entries.isEmpty(), "%s lacks entry %s", group, appliedIndex + 1);
+        isFetching = false;
+        entries.reversed().forEach(unapplied::addFirst);
+    }
+
+    /** Applies synced entries, and reports each change that this process has appended. */
+    void apply(Runnable onApplied) {
+        for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
+            long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
+            if (nextHeld > appliedIndex + 1) {
+                isFetching = true;
+                journal.fetch(
+                        group,
+                        new Effect.FetchEntries(
+                                appliedIndex + 1, appliedIndex + 1, nextHeld - 1, TURN_BYTES_MAX));
+                return;
+            }
+            isStalled = !tryApply(unapplied.element());
+            if (isStalled) return;
+            Entry entry = unapplied.remove();
+            appliedIndex = entry.index();
+            bytes += entry.bytes();
+            if (appliedIndex > recoveredIndex && RedoFragments.completes(entry.payload()))
+                onApplied.run();
+        }
+    }
+
+    /**
+     * The store also passes fragments whose rest a crash has lost, so that they can be released.
+     */
+    private boolean tryApply(Entry entry) {
+        Bytes payload = entry.payload();
+        if (RedoFragments.completes(payload))
+            return tryWrite(entry.index(), pieces.completedBy(payload));
+        if (entry.index() == recoveredIndex) return tryWrite(entry.index(), RedoRecord.NOTHING);
+        pieces.add(payload);
+        return true;
+    }
+
+    private boolean tryWrite(long index, Bytes redo) {
+        RedoRecord.replay(index, redo, batch);
+        boolean isWritten = store.write(batch);
+        batch.clear();
+        if (!isWritten) return false;
+        pieces.clear();
+        flusher.onApplied(index, Entry.OVERHEAD_BYTES + redo.size());
+        return true;
+    }
+
+    private boolean hasWork() {
+        return appliedIndex < syncedIndex && !isFetching;
+    }
+
+    void arm(Alarm alarm) {
+        if (hasWork()) alarm.after(isStalled ? STALL_NANOS : 0);
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingCodec;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.command.Limits;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.ScanRange;
+import io.quorate.core.engine.Members;
+import io.quorate.core.store.RowReader;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Reads what {@link RingMessageWriter} writes, and bounds every key and list. */
+record RingMessageReader(RowReader from) {
+
+    /** Well above the rows of any page. */
+    private static final int ROWS_MAX = 1_024;
+
+    RingMessage message() {
+        return switch (from.choice(RingEnvelopeCodec.Kind.values())) {
+            case COORDINATE -> write();
+            case COORDINATE_WITH_TERMS -> withOptions(write());
+            case COORDINATED -> new RingMessage.Coordinated(from.varint(), reply());
+            case MERGE -> new RingMessage.Merge(from.varint(), key(), row());
+            case MERGED -> new RingMessage.Merged(from.varint());
+            case FETCH -> new RingMessage.Fetch(from.varint(), span(), dots());
+            case FETCHED -> new RingMessage.Fetched(from.varint(), page(), dots());
+            case DECLINED -> new RingMessage.Declined(from.varint());
+            case COMPARE -> new RingMessage.Compare(report());
+            case COMPARED -> new RingMessage.Compared(report());
+            case PULL -> new RingMessage.Pull(dots());
+            case MISSING -> new RingMessage.Missing(map(this::dot, this::key), page(), dots());
+            case WALK -> new RingMessage.Walk(from.varint(), from.sized());
+            case WALKED -> new RingMessage.Walked(from.varint(), page(), dots());
+            case KEEP_HINT -> new RingMessage.KeepHint(from.varint(), hintId(), key(), row());
+            case HINT_KEPT -> new RingMessage.HintKept(from.varint());
+            case HINTS_WAIT -> new RingMessage.HintsWait();
+            case TAKE_HINTS -> new RingMessage.TakeHints(from.list(ROWS_MAX, this::hintId));
+            case HINTS -> new RingMessage.Hints(from.list(ROWS_MAX, this::hint));
+            case NEW_RING -> new RingMessage.NewRing(RingCodec.ring(from));
+        };
+    }
+
+    private RingMessage withOptions(RingMessage.Coordinate plain) {
+        return new RingMessage.Coordinate(
+                plain.id(),
+                plain.key(),
+                plain.value(),
+                plain.context(),
+                plain.w(),
+                plain.quorumMode(),
+                plain.timeoutNanos(),
+                plain.session(),
+                from.varint(),
+                from.unsignedByte() == 1);
+    }
+
+    private RingMessage.Coordinate write() {
+        return new RingMessage.Coordinate(
+                from.varint(),
+                key(),
+                from.optional(from::sized),
+                dots(),
+                from.intVarint(),
+                from.choice(RingRequest.QuorumMode.values()),
+                from.varint(),
+                session());
+    }
+
+    private RingReply.WriteReply reply() {
+        return switch (from.choice(RingEnvelopeCodec.ReplyKind.values())) {
+            case DONE -> new RingReply.Done(receipt(), session());
+            case UNKNOWN -> new RingReply.Unknown(from.text(), from.optional(this::receipt));
+            case REFUSED ->
+                    new RingReply.Refused(from.choice(RingReply.Reason.values()), from.text());
+        };
+    }
+
+    private RingReply.Receipt receipt() {
+        return new RingReply.Receipt(
+                dot(), from.sized(), from.intVarint(), from.intVarint(), nodes(), nodes());
+    }
+
+    private List<NodeId> nodes() {
+        return from.list(Members.MEMBERS_MAX, () -> new NodeId(from.text()));
+    }
+
+    private RingSession session() {
+        RingSession.Guarantee[] all = RingSession.Guarantee.values();
+        return new RingSession(
+                dots(), dots(), new TreeSet<>(from.list(all.length, () -> from.choice(all))));
+    }
+
+    private ClockReport report() {
+        return new ClockReport(
+                from.choice(ReplicaCondition.values()),
+                dots(),
+                dots(),
+                from.fixedLong(),
+                from.unsignedByte() == 1,
+                dots());
+    }
+
+    private ScanRange span() {
+        return new ScanRange(from.sized(), from.sized(), from.intVarint());
+    }
+
+    private RowPage page() {
+        return new RowPage(map(this::key, this::row), from.optional(this::key), dots());
+    }
+
+    Hint hint() {
+        return new Hint(hintId(), key(), row(), from.varint());
+    }
+
+    private Hint.Id hintId() {
+        return new Hint.Id(from.intVarint(), dot());
+    }
+
+    private <K, V> SortedMap<K, V> map(Supplier<K> key, Supplier<V> value) {
+        SortedMap<K, V> map = new TreeMap<>();
+        for (var entry : from.list(ROWS_MAX, () -> Map.entry(key.get(), value.get()))) {
+            map.put(entry.getKey(), entry.getValue());
+        }
+        return map;
+    }
+
+    private Bytes key() {
+        Bytes key = from.sized();
+        if (key.size() > Limits.KEY_BYTES_MAX) throw from.malformed("has a key that is too long");
+        return key;
+    }
+
+    private Row row() {
+        return RowCodec.row(from);
+    }
+
+    private Dot dot() {
+        return new Dot(from.varint());
+    }
+
+    private DotSet dots() {
+        return RowCodec.dots(from);
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingCodec;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.ScanRange;
+import io.quorate.core.store.RowWriter;
+import io.quorate.replica.dynamo.RingEnvelopeCodec.Kind;
+import io.quorate.replica.dynamo.RingEnvelopeCodec.ReplyKind;
+
+import java.util.SortedMap;
+import java.util.TreeSet;
+
+/** Writes what {@link RingMessageReader} reads. */
+record RingMessageWriter(RowWriter to) {
+
+    void message(RingMessage message) {
+        switch (message) {
+            case RingMessage.Coordinate it when it.equals(it.withoutOptions()) ->
+                    head(Kind.COORDINATE, it.id()).write(it);
+            case RingMessage.Coordinate it -> {
+                head(Kind.COORDINATE_WITH_TERMS, it.id()).write(it);
+                to.varint(it.sessionWaitNanos()).unsignedByte(it.hasContext() ? 1 : 0);
+            }
+            case RingMessage.Coordinated it -> head(Kind.COORDINATED, it.id()).reply(it.reply());
+            case RingMessage.Merge it -> head(Kind.MERGE, it.id()).row(it.key(), it.row());
+            case RingMessage.Merged it -> head(Kind.MERGED, it.id());
+            case RingMessage.Fetch it ->
+                    head(Kind.FETCH, it.id()).span(it.span()).dots(it.requiredDots());
+            case RingMessage.Fetched it ->
+                    head(Kind.FETCHED, it.id()).page(it.page()).dots(it.lost());
+            case RingMessage.Declined it -> head(Kind.DECLINED, it.id());
+            case RingMessage.Compare it -> head(Kind.COMPARE).report(it.report());
+            case RingMessage.Compared it -> head(Kind.COMPARED).report(it.report());
+            case RingMessage.Pull it -> head(Kind.PULL).dots(it.wanted());
+            case RingMessage.Missing it ->
+                    head(Kind.MISSING).changes(it.changes()).page(it.page()).dots(it.closed());
+            case RingMessage.Walk it -> to.choice(Kind.WALK).varint(it.id()).sized(it.from());
+            case RingMessage.Walked it ->
+                    head(Kind.WALKED, it.id()).page(it.page()).dots(it.closed());
+            case RingMessage.KeepHint it ->
+                    head(Kind.KEEP_HINT, it.id()).hintId(it.hint()).row(it.key(), it.row());
+            case RingMessage.HintKept it -> head(Kind.HINT_KEPT, it.id());
+            case RingMessage.HintsWait _ -> head(Kind.HINTS_WAIT);
+            case RingMessage.TakeHints it ->
+                    to.choice(Kind.TAKE_HINTS).list(it.taken(), this::hintId);
+            case RingMessage.Hints it -> to.choice(Kind.HINTS).list(it.hints(), this::hint);
+            case RingMessage.NewRing it -> RingCodec.write(to.choice(Kind.NEW_RING), it.ring());
+        }
+    }
+
+    private RingMessageWriter head(Kind kind) {
+        to.choice(kind);
+        return this;
+    }
+
+    private RingMessageWriter head(Kind kind, long id) {
+        to.choice(kind).varint(id);
+        return this;
+    }
+
+    private void write(RingMessage.Coordinate write) {
+        to.sized(write.key()).optional(write.value(), to::sized);
+        dots(write.context());
+        to.varint(write.w()).choice(write.quorumMode()).varint(write.timeoutNanos());
+        session(write.session());
+    }
+
+    private void reply(RingReply.WriteReply reply) {
+        switch (reply) {
+            case RingReply.Done it -> {
+                to.choice(ReplyKind.DONE);
+                receipt(it.receipt());
+                session(it.session());
+            }
+            case RingReply.Unknown it ->
+                    to.choice(ReplyKind.UNKNOWN)
+                            .text(it.why())
+                            .optional(it.receipt(), this::receipt);
+            case RingReply.Refused it ->
+                    to.choice(ReplyKind.REFUSED).choice(it.reason()).text(it.why());
+        }
+    }
+
+    private void receipt(RingReply.Receipt receipt) {
+        to.varint(receipt.dot().number()).sized(receipt.context());
+        to.varint(receipt.superseded()).varint(receipt.siblings());
+        to.list(receipt.replicas(), node -> to.text(node.name()));
+        to.list(receipt.hints(), node -> to.text(node.name()));
+    }
+
+    private void session(RingSession session) {
+        dots(session.read()).dots(session.written());
+        to.list(new TreeSet<>(session.guarantees()), to::choice);
+    }
+
+    private void report(ClockReport report) {
+        to.choice(report.condition());
+        dots(report.seen()).dots(report.unlisted());
+        to.fixedLong(report.digest()).unsignedByte(report.isSettled() ? 1 : 0);
+        dots(report.reportedByReceiver());
+    }
+
+    private RingMessageWriter span(ScanRange span) {
+        to.sized(span.from()).sized(span.to()).varint(span.rowsMax());
+        return this;
+    }
+
+    private RingMessageWriter page(RowPage page) {
+        to.list(page.rows().entrySet(), each -> row(each.getKey(), each.getValue()));
+        to.optional(page.next(), to::sized);
+        return dots(page.seen());
+    }
+
+    private RingMessageWriter changes(SortedMap<Dot, Bytes> changes) {
+        to.list(
+                changes.entrySet(),
+                each -> to.varint(each.getKey().number()).sized(each.getValue()));
+        return this;
+    }
+
+    void hint(Hint hint) {
+        hintId(hint.id()).row(hint.key(), hint.row());
+        to.varint(hint.storedMillis());
+    }
+
+    private RingMessageWriter hintId(Hint.Id id) {
+        to.varint(id.seat()).varint(id.dot().number());
+        return this;
+    }
+
+    private void row(Bytes key, Row row) {
+        RowCodec.write(to.sized(key), row);
+    }
+
+    private RingMessageWriter dots(DotSet dots) {
+        RowCodec.write(to, dots);
+        return this;
+    }
+}

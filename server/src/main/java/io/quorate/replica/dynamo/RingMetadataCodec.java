@@ -1,0 +1,74 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RowTotals;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.List;
+
+/** Encodes the metadata without its ring, which rarely changes and has a row of its own. */
+final class RingMetadataCodec {
+
+    private static final int JOINED = 1;
+    private static final int INCOMPLETE = 2;
+    private static final int DAMAGED = 3;
+
+    private RingMetadataCodec() {}
+
+    static void write(RowWriter to, RingMetadata metadata) {
+        switch (metadata.dataState()) {
+            case RingMetadata.DataState.Joined(int seat) -> to.unsignedByte(JOINED).varint(seat);
+            case RingMetadata.DataState.Incomplete() -> to.unsignedByte(INCOMPLETE);
+            case RingMetadata.DataState.Corrupt() -> to.unsignedByte(DAMAGED);
+        }
+        NodeClock clock = metadata.clock();
+        for (DotSet dots :
+                List.of(
+                        clock.seen(),
+                        clock.listed(),
+                        clock.closed(),
+                        clock.pruned(),
+                        clock.strays())) {
+            RowCodec.write(to, dots);
+        }
+        RowTotals totals = metadata.totals();
+        to.fixedLong(totals.keys()).fixedLong(totals.conflicts());
+        to.fixedLong(totals.bytes()).fixedLong(totals.tombstones()).fixedLong(totals.digest());
+        RingMetadata.RepairBacklog backlog = metadata.backlog();
+        to.varint(backlog.changesBytes()).varint(backlog.hints()).varint(backlog.hintBytes());
+    }
+
+    static RingMetadata read(RowReader from, Ring ring) {
+        return new RingMetadata(
+                ring,
+                dataState(from),
+                new NodeClock(
+                        RowCodec.dots(from),
+                        RowCodec.dots(from),
+                        RowCodec.dots(from),
+                        RowCodec.dots(from),
+                        RowCodec.dots(from)),
+                new RowTotals(
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong(),
+                        from.fixedLong()),
+                new RingMetadata.RepairBacklog(from.varint(), from.varint(), from.varint()));
+    }
+
+    private static RingMetadata.DataState dataState(RowReader from) {
+        int kind = from.unsignedByte();
+        return switch (kind) {
+            case JOINED -> new RingMetadata.DataState.Joined(from.intVarint());
+            case INCOMPLETE -> new RingMetadata.DataState.Incomplete();
+            case DAMAGED -> new RingMetadata.DataState.Corrupt();
+            default -> throw from.malformed("has the unknown standing " + kind);
+        };
+    }
+}

@@ -1,0 +1,246 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.dynamo.RingMachine;
+import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingEffect;
+import io.quorate.core.dynamo.api.RingEnvelope;
+import io.quorate.core.dynamo.api.RingInput;
+import io.quorate.core.dynamo.api.RingLimits;
+import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.store.Store;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * A node's part in one ring, and the only interpreter of its machine's effects. The machine is made
+ * when the store has all entries of past starts. One loop owns the replica.
+ */
+public final class RingReplica implements GroupReplica {
+
+    private final NodeId self;
+    private final GroupId group;
+    private final Ring firstRing;
+    private final RingPorts ports;
+    private final RingLimits limits;
+    private final RingMemory memory;
+    private final long seed;
+    private final RingStore rows;
+    private final RingFlusher flusher;
+    private final RingLog log;
+    private final RingInbox inbox;
+    private final Map<Long, ReplicaInput.RingCall> calls = new LinkedHashMap<>();
+
+    /** What the machine must learn when it is made. */
+    private final List<RingInput> earlyInputs = new ArrayList<>();
+
+    private Optional<RingMachine> machine = Optional.empty();
+    private long lastTicket;
+    private long nowNanos;
+    private boolean isStopping;
+
+    /**
+     * @param ring as the node's directory has it
+     * @param recovered what the journal has after {@link RingStore#applied}
+     * @param seed a random number, which differs from start to start
+     */
+    public RingReplica(
+            NodeId self,
+            GroupId group,
+            Ring ring,
+            Store store,
+            RecoveredState recovered,
+            RingPorts ports,
+            RingLimits limits,
+            RingMemory memory,
+            long seed) {
+        this.self = self;
+        this.group = group;
+        this.firstRing = ring;
+        this.ports = ports;
+        this.limits = limits;
+        this.memory = memory;
+        this.seed = seed;
+        this.rows = new RingStore(store, limits);
+        this.inbox = new RingInbox(rows, memory.inbox());
+        this.flusher = new RingFlusher(group, ports, limits.flushBytes(), recovered.base());
+        this.log = new RingLog(group, store, recovered, ports.durability(), flusher, limits);
+        earlyInputs.add(new RingInput.ClusterChanged(new ClusterUpdate.RingChanged(ring)));
+        if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
+    }
+
+    /** The newest ring that this node knows. It may be ahead of the node's directory. */
+    public Ring ring() {
+        return machine.map(RingMachine::ring).orElse(firstRing);
+    }
+
+    /** A copy that any thread may read. A member that still replays its journal is joining. */
+    public RingStatus status() {
+        if (machine.isPresent()) return machine.get().status();
+        return RingStatus.of(
+                metadata(), ReplicaCondition.JOINING, List.of(), Collections.emptyMap());
+    }
+
+    private RingMetadata metadata() {
+        return rows.metadata().orElseGet(() -> RingMetadata.initial(firstRing, self));
+    }
+
+    @Override
+    public void turn(long now, Queue<ReplicaInput> arrivals) {
+        nowNanos = now;
+        if (machine.isEmpty()) recover();
+        // In this order, no write gets a time from after a pause that goes unnoticed.
+        long wallMillis = ports.wallMillis().getAsLong();
+        long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
+        step(new RingInput.TurnBegins(wallMillis, waitedNanos));
+        for (int left = arrivals.size(); left > 0; left--) handle(arrivals.remove());
+        if (isStopping) return;
+        inbox.drain(this::step);
+        log.apply(() -> step(new RingInput.Persisted()));
+        step(new RingInput.TurnEnds());
+        flusher.tick(now);
+        ports.outbox().flush();
+    }
+
+    private void recover() {
+        log.apply(() -> {});
+        if (!log.hasRecovered()) return;
+        machine = Optional.of(new RingMachine(self, metadata(), rows, limits, memory, seed));
+        earlyInputs.forEach(this::step);
+        earlyInputs.clear();
+    }
+
+    private void handle(ReplicaInput arrival) {
+        switch (arrival) {
+            case ReplicaInput.RingCall call -> call(call);
+            case ReplicaInput.Request ofAGroup -> ofAGroup.refuse(new Failure.NoState());
+            case ReplicaInput.FromPeer(NodeId from, RingEnvelope envelope) ->
+                    receive(from, envelope);
+            case ReplicaInput.RingUpdate(ClusterUpdate update) ->
+                    deliver(new RingInput.ClusterChanged(update));
+            case ReplicaInput.Liveness liveness -> {
+                deliver(
+                        new RingInput.ClusterChanged(
+                                new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()))));
+                liveness.suspects().forEach(suspect -> step(new RingInput.PeerSuspected(suspect)));
+            }
+            case ReplicaInput.PeerConnected _ -> step(new RingInput.PeerConnected());
+            case ReplicaInput.PeerClosed(NodeId peer) -> step(new RingInput.PeerSuspected(peer));
+            case ReplicaInput.Persisted(long ticket) -> log.onPersisted(ticket);
+            case ReplicaInput.Fetched fetched -> log.onFetched(fetched.entries());
+            case ReplicaInput.JournalSpace(boolean hasSpace) -> {
+                if (!hasSpace) flusher.requestFullFlush();
+                deliver(new RingInput.JournalSpace(hasSpace));
+            }
+            case ReplicaInput.JournalBacklog of -> flusher.catchUp(of.backlog());
+            case ReplicaInput.Flushed(LogId durable) -> flusher.onFlushed(nowNanos, durable);
+            case ReplicaInput.DiskStall(boolean isStalled) ->
+                    deliver(new RingInput.DiskStall(isStalled));
+            case ReplicaInput.Drain _ -> deliver(new RingInput.Drain());
+            case ReplicaInput.Stop _ -> stop();
+            case ReplicaInput.Tick _,
+                    ReplicaInput.FromPeer _,
+                    ReplicaInput.FromSnapshotStore _,
+                    ReplicaInput.Scrubbed _,
+                    ReplicaInput.CheckDigests _,
+                    ReplicaInput.HistoryRead _,
+                    ReplicaInput.FromWatch _ -> {}
+        }
+    }
+
+    private void call(ReplicaInput.RingCall call) {
+        if (isStopping) {
+            call.refuse(new Failure.ShuttingDown());
+        } else if (machine.isEmpty()) {
+            call.refuse(new Failure.NoState());
+        } else {
+            calls.put(++lastTicket, call);
+            inbox.add(nowNanos, new RingInput.ClientRequest(lastTicket, call.call()));
+        }
+    }
+
+    private void receive(NodeId from, RingEnvelope envelope) {
+        if (machine.isPresent() && !isStopping)
+            inbox.add(nowNanos, new RingInput.Received(from, envelope));
+        else envelope.refusal().ifPresent(refusal -> ports.outbox().send(group, from, refusal));
+    }
+
+    /** For an input that must not be lost. */
+    private void deliver(RingInput input) {
+        if (machine.isEmpty()) earlyInputs.add(input);
+        else step(input);
+    }
+
+    private void step(RingInput input) {
+        if (machine.isEmpty() || isStopping) return;
+        for (RingEffect effect : machine.get().step(nowNanos, input)) {
+            switch (effect) {
+                case RingEffect.Persist persist -> log.append(persist);
+                case RingEffect.Send(NodeId to, RingEnvelope envelope) ->
+                        ports.outbox().send(group, to, envelope);
+                case RingEffect.Respond(long ticket, RingReply reply) ->
+                        calls.remove(ticket).callback().replied(reply);
+                case RingEffect.Propose(RingChange change) -> ports.directory().accept(change);
+                case RingEffect.Log(String text) -> ports.log().accept(text);
+            }
+        }
+    }
+
+    private void stop() {
+        isStopping = true;
+        memory.release();
+        String why = "this member is stopping";
+        for (ReplicaInput.RingCall open : calls.values()) {
+            RingReply reply =
+                    open.call() instanceof RingRequest.Write
+                            ? new RingReply.Unknown(why, Optional.empty())
+                            : new RingReply.Refused(RingReply.Reason.SHUTTING_DOWN, why);
+            open.callback().replied(reply);
+        }
+        calls.clear();
+    }
+
+    @Override
+    public long wakeNanos() {
+        var alarm = new Alarm(nowNanos);
+        if (isStopping) return alarm.nanos();
+        if (machine.isPresent()) machine.get().arm(alarm);
+        else if (log.hasRecovered()) alarm.atOnce();
+        inbox.arm(alarm);
+        log.arm(alarm);
+        flusher.arm(alarm);
+        return alarm.nanos();
+    }
+
+    /** During a graceful shutdown, what it owes other members counts as one more. */
+    @Override
+    public int requestsInFlight() {
+        boolean isDraining = !isStopping && machine.filter(RingMachine::isDraining).isPresent();
+        return calls.size() + (isDraining ? 1 : 0);
+    }
+
+    @Override
+    public void refuse(ReplicaInput.Request request) {
+        request.refuse(new Failure.Overloaded("mailbox"));
+    }
+}

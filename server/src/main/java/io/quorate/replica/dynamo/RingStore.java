@@ -1,0 +1,221 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingCodec;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.PageBudget;
+import io.quorate.core.dynamo.api.RingLimits;
+import io.quorate.core.dynamo.api.RingMetadata;
+import io.quorate.core.dynamo.api.RowPage;
+import io.quorate.core.dynamo.api.RowStore;
+import io.quorate.core.dynamo.api.ScanRange;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Reads a ring's rows from a store, as {@link RingStoreLayout} places them. */
+public final class RingStore implements RowStore {
+
+    /** The term of every entry. A ring's log is local, and has no leaders. */
+    static final long TERM = 1;
+
+    private final Store store;
+    private final RingLimits limits;
+    private long bytesRead;
+
+    public RingStore(Store store, RingLimits limits) {
+        this.store = store;
+        this.limits = limits;
+    }
+
+    /** The last entry that a ring's store has applied. */
+    public static LogId applied(Store store) {
+        return entry(store.get(ColumnFamily.META, RingStoreLayout.APPLIED));
+    }
+
+    /** The last entry that it would have after a crash. May read the disk. */
+    public static LogId durable(Store store) {
+        return entry(store.durable(ColumnFamily.META, RingStoreLayout.APPLIED));
+    }
+
+    /**
+     * Marks a store from a backup as the beginning of a restored ring.
+     *
+     * @return false if the store cannot take that now
+     */
+    public static boolean restore(Store store, Ring restored, NodeId self) {
+        RingMetadata saved =
+                new RingStore(store, RingLimits.defaults())
+                        .metadata()
+                        .orElseGet(() -> RingMetadata.initial(restored, self));
+        StoreBatch batch = store.batch();
+        RedoRecord.set(batch, saved.restored(restored));
+        return store.write(batch);
+    }
+
+    private static LogId entry(Optional<Bytes> stored) {
+        return stored.map(
+                        index ->
+                                new LogId(TERM, reader(RingStoreLayout.APPLIED, index).fixedLong()))
+                .orElse(LogId.NONE);
+    }
+
+    /** Empty if nothing was applied yet. */
+    public Optional<RingMetadata> metadata() {
+        return read(ColumnFamily.META, RingStoreLayout.RING)
+                .map(RingCodec::ring)
+                .map(
+                        ring ->
+                                RingMetadataCodec.read(
+                                        read(ColumnFamily.META, RingStoreLayout.LEDGER)
+                                                .orElseThrow(),
+                                        ring));
+    }
+
+    @Override
+    public Row row(Bytes key) {
+        Bytes storeKey = RingStoreLayout.storeKey(key);
+        return store.get(ColumnFamily.LATEST, storeKey)
+                .map(stored -> rowAt(storeKey, stored))
+                .orElse(Row.NONE);
+    }
+
+    @Override
+    public long bytesRead() {
+        return bytesRead;
+    }
+
+    @Override
+    public boolean hasSpaceForDeletes() {
+        return store.freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
+    }
+
+    private Row rowAt(Bytes storeKey, Bytes stored) {
+        bytesRead += storeKey.size() + stored.size();
+        return RingStoreLayout.verified(storeKey, stored)
+                .map(value -> RowCodec.row(new RowReader(value, "a row of a ring")))
+                .orElseThrow(() -> new CorruptRowException(RingStoreLayout.userKey(storeKey)));
+    }
+
+    @Override
+    public RowPage page(ScanRange span, DotSet seen) {
+        SortedMap<Bytes, Row> rows = new TreeMap<>();
+        if (span.isOneKey()) {
+            rows.put(span.from(), row(span.from()));
+            return new RowPage(rows, Optional.empty(), seen);
+        }
+        var budget = new PageBudget(limits, span.rowsMax());
+        Optional<Bytes> next =
+                scan(
+                        ColumnFamily.LATEST,
+                        RingStoreLayout.storeKey(span.from()),
+                        span.to().isEmpty()
+                                ? RingStoreLayout.KEYS_END
+                                : RingStoreLayout.storeKey(span.to()),
+                        budget,
+                        (storeKey, stored) -> {
+                            Row row = rowAt(storeKey, stored);
+                            rows.put(RingStoreLayout.userKey(storeKey), row);
+                            if (row.values().isEmpty()) budget.skipLastRow();
+                        });
+        return new RowPage(rows, next.map(RingStoreLayout::userKey), seen);
+    }
+
+    @Override
+    public SortedMap<Dot, Bytes> changes(DotSet listed) {
+        SortedMap<Dot, Bytes> changes = new TreeMap<>();
+        var budget = new PageBudget(limits);
+        for (DotSet.Run run : listed.runs()) {
+            for (long number = run.from(); number < run.to(); number++) {
+                Bytes key =
+                        read(ColumnFamily.CHANGES, RingStoreLayout.number(number))
+                                .orElseThrow()
+                                .rest();
+                if (!budget.tryAdd(key.size())) return changes;
+                changes.put(new Dot(number), key);
+            }
+        }
+        return changes;
+    }
+
+    @Override
+    public List<Bytes> tombstones(Bytes from) {
+        List<Bytes> keys = new ArrayList<>();
+        scan(
+                ColumnFamily.META,
+                RingStoreLayout.storeKey(from),
+                RingStoreLayout.KEYS_END,
+                new PageBudget(limits),
+                (storeKey, _) -> keys.add(RingStoreLayout.userKey(storeKey)));
+        return keys;
+    }
+
+    @Override
+    public Optional<Hint> hint(Hint.Id id) {
+        return read(ColumnFamily.HISTORY, RingStoreLayout.storeKey(id))
+                .map(from -> new RingMessageReader(from).hint());
+    }
+
+    @Override
+    public List<Hint> hints(int seat, int countMax) {
+        List<Hint> hints = new ArrayList<>();
+        scan(
+                ColumnFamily.HISTORY,
+                RingStoreLayout.hintPrefix(seat),
+                RingStoreLayout.hintPrefix(seat + 1),
+                new PageBudget(limits, countMax),
+                (storeKey, stored) ->
+                        hints.add(new RingMessageReader(reader(storeKey, stored)).hint()));
+        return hints;
+    }
+
+    /** Returns the store key of the first row that the budget did not take. */
+    private Optional<Bytes> scan(
+            ColumnFamily family,
+            Bytes from,
+            Bytes to,
+            PageBudget budget,
+            BiConsumer<Bytes, Bytes> each) {
+        if (from.compareTo(to) >= 0) return Optional.empty();
+        try (StoreView view = store.view();
+                StoreCursor cursor = view.cursor(family, from, to)) {
+            for (; cursor.isValid(); cursor.next()) {
+                Bytes storeKey = cursor.key();
+                Bytes stored = cursor.value();
+                if (!budget.tryAdd(storeKey.size() + stored.size())) return Optional.of(storeKey);
+                each.accept(storeKey, stored);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<RowReader> read(ColumnFamily family, Bytes storeKey) {
+        return store.get(family, storeKey).map(stored -> reader(storeKey, stored));
+    }
+
+    /** For the rows that no other replica can repair. */
+    private static RowReader reader(Bytes storeKey, Bytes stored) {
+        Optional<Bytes> value = RingStoreLayout.verified(storeKey, stored);
+        InvariantViolation.require(
+                value.isPresent(), "a ring's row %s fails its checksum", storeKey);
+        return new RowReader(value.orElseThrow(), "a ring's own row");
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.replica.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.store.BigEndian;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The keys of a ring's store, and the checksum behind each value.
+ *
+ * <pre>
+ * LATEST   1, key          the stripped row
+ * CHANGES  dot (8)         the key of that write
+ * HISTORY  seat, dot (8)   a hint
+ * META     1, key          nothing: the row has a tombstone
+ * META     a word          the applied index, the metadata, the ring
+ * </pre>
+ */
+public final class RingStoreLayout {
+
+    static final Bytes APPLIED = Bytes.utf8("applied");
+    static final Bytes LEDGER = Bytes.utf8("ledger");
+    static final Bytes RING = Bytes.utf8("ring");
+
+    /** Above the store keys of all rows. */
+    static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
+
+    private RingStoreLayout() {}
+
+    public static Bytes storeKey(Bytes key) {
+        return new RowWriter(1 + key.size()).unsignedByte(1).raw(key).done();
+    }
+
+    static Bytes storeKey(Hint.Id id) {
+        return hint(id.seat(), id.dot().number());
+    }
+
+    static Bytes hint(int seat, long dot) {
+        return new RowWriter(1 + Long.BYTES).unsignedByte(seat).fixedLong(dot).done();
+    }
+
+    public static Bytes userKey(Bytes storeKey) {
+        return storeKey.slice(1, storeKey.size());
+    }
+
+    static Bytes hintPrefix(int seat) {
+        return Bytes.wrap(new byte[] {(byte) seat});
+    }
+
+    public static Bytes number(long number) {
+        return new RowWriter(Long.BYTES).fixedLong(number).done();
+    }
+
+    static Bytes checksum(Bytes storeKey, Bytes value) {
+        var crc = new CRC32C();
+        crc.update(storeKey.array(), storeKey.arrayOffset(), storeKey.size());
+        crc.update(value.array(), value.arrayOffset(), value.size());
+        byte[] sum = new byte[Integer.BYTES];
+        BigEndian.putInt(sum, 0, (int) crc.getValue());
+        return Bytes.wrap(sum);
+    }
+
+    /** A stored value without its checksum, if that is right. */
+    static Optional<Bytes> verified(Bytes storeKey, Bytes stored) {
+        Bytes value = stored.slice(0, Math.max(0, stored.size() - Integer.BYTES));
+        boolean matches =
+                stored.slice(value.size(), stored.size()).equals(checksum(storeKey, value));
+        return matches ? Optional.of(value) : Optional.empty();
+    }
+}

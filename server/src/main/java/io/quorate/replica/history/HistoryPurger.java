@@ -1,0 +1,87 @@
+package io.quorate.replica.history;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Timed;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.row.ChangeId;
+
+/**
+ * Purges the rows of compacted history step by step. It reads a page off the loop, removes its rows
+ * on the loop in a small batch, and then pauses so that other work gets the loop. After a crash or
+ * a snapshot, the next walk begins at the first change that is left, and so finds everything.
+ *
+ * <p>Owned by the replica's loop.
+ */
+public final class HistoryPurger implements Timed {
+
+    private final KeyValueMachine state;
+    private final HistoryReads reads;
+    private final HistoryLimits limits;
+
+    private long installs;
+    private long removed;
+    private ChangeId rangeBegin = ChangeId.first(0);
+    private ChangeId next = ChangeId.first(0);
+    private int rangeRows;
+    private boolean isReading;
+    private long notBeforeNanos = Long.MIN_VALUE;
+    private long rows;
+
+    public HistoryPurger(KeyValueMachine state, HistoryReads reads, HistoryLimits limits) {
+        this.state = state;
+        this.reads = reads;
+        this.limits = limits;
+    }
+
+    /** The current progress. */
+    public HistoryStatus status() {
+        return new HistoryStatus(state.compactedRevision(), removed, rows);
+    }
+
+    /** Time has passed. Reads the next page if one is due. */
+    @Override
+    public void tick(long nowNanos) {
+        if (!hasWork() || nowNanos < notBeforeNanos) return;
+        isReading = true;
+        notBeforeNanos = nowNanos + limits.pageNanos();
+        reads.read(new PurgePageRequest(installs, state.view(), next, limits.pageRows()));
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (!hasWork()) return;
+        alarm.at(Math.max(notBeforeNanos, alarm.nowNanos()));
+    }
+
+    private boolean hasWork() {
+        return !isReading && removed < state.compactedRevision();
+    }
+
+    /** A page was read. It is ignored if the state was replaced in the meantime. */
+    public void onPageRead(PurgePageResult read) {
+        isReading = false;
+        if (read.installs() != installs || read.page().isEmpty()) return;
+        PurgePage page = read.page().get();
+        if (!state.purge(page)) return;
+        next = page.next();
+        rangeRows += page.rows();
+        boolean isLast = page.rows() < limits.pageRows();
+        if (rangeRows < limits.rangeRows() && !isLast) return;
+        if (rangeRows > 0 && !state.purge(new PurgeRange(rangeBegin, next))) return;
+        rows += rangeRows;
+        rangeRows = 0;
+        rangeBegin = next;
+        removed = next.revision();
+    }
+
+    /** A snapshot has replaced the state. The new one may have more or fewer rows to remove. */
+    public void installed() {
+        installs++;
+        removed = 0;
+        rangeRows = 0;
+        rangeBegin = ChangeId.first(0);
+        next = ChangeId.first(0);
+    }
+}

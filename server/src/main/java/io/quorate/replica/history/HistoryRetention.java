@@ -1,0 +1,28 @@
+package io.quorate.replica.history;
+
+/**
+ * The retention policy: how much history to keep. The leader gradually compacts what exceeds this.
+ */
+public sealed interface HistoryRetention {
+
+    /** Keep everything until an operator or a client asks for a compaction. */
+    record Forever() implements HistoryRetention {}
+
+    /**
+     * Keep this many revisions before the newest one.
+     *
+     * @param revisions at least 1
+     */
+    record ByRevisions(long revisions) implements HistoryRetention {}
+
+    /**
+     * Keep history that is younger than this.
+     *
+     * @param nanos in log time; at least {@link #NANOS_MIN}
+     */
+    record ByAge(long nanos) implements HistoryRetention {
+
+        /** The shortest time: a few times the interval between two checks. */
+        public static final long NANOS_MIN = 1_000_000_000L;
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+
+import java.util.List;
+
+/**
+ * The journal is corrupt: it differs from what was written, and no power cut explains the
+ * difference. Opening it changed nothing on the disk. The node must not vote or acknowledge entries
+ * with what is left.
+ */
+public final class JournalCorruptException extends Exception {
+
+    private static final long serialVersionUID = 1L;
+
+    private JournalCorruptException(String message) {
+        super(message);
+    }
+
+    /**
+     * Says what is wrong where, and what an operator can do.
+     *
+     * @param offset where in the file, in bytes
+     */
+    static JournalCorruptException at(String file, long offset, String what) {
+        return new JournalCorruptException(
+                "journal file " + file + ", offset " + offset + ": " + what + ". " + WHAT_TO_DO);
+    }
+
+    /** The journal is empty, although the state machine has entries. */
+    static JournalCorruptException lost(GroupId group, LogId base) {
+        return because(
+                "it is empty, although the state machine of group "
+                        + group.value()
+                        + " has applied "
+                        + base.index()
+                        + " entries: the journal was lost, and with it the votes and entries that"
+                        + " this node has acknowledged");
+    }
+
+    /** The node had a journal, and it is missing. */
+    static JournalCorruptException missing() {
+        return because(
+                "it is missing, and with it the votes and entries that this node has acknowledged");
+    }
+
+    /** The node would begin the group anew, and vote twice. */
+    static JournalCorruptException notInRoster(GroupId group) {
+        return because(
+                "it has records of group "
+                        + group.value()
+                        + ", so the file 'roster' is missing or too old");
+    }
+
+    /** Another journal is in its place. */
+    static JournalCorruptException wrongIdentity(long found, long expected) {
+        return because(
+                "this is journal "
+                        + Long.toHexString(found)
+                        + ", and this node needs journal "
+                        + Long.toHexString(expected)
+                        + ", which has the votes and entries that it has acknowledged");
+    }
+
+    /** Entries between the state machine and the beginning of the log are missing. */
+    static JournalCorruptException gapAfterState(GroupId group, long released, LogId base) {
+        return because(
+                "group "
+                        + group.value()
+                        + " begins after entry "
+                        + released
+                        + ", but its state machine has durably applied only entry "
+                        + base.index());
+    }
+
+    /** The journal lost records, and no other member can send them again. */
+    static JournalCorruptException beyondRepair(List<String> holes) {
+        return because("no other voter can repair it: " + String.join("; ", holes));
+    }
+
+    private static JournalCorruptException because(String what) {
+        return new JournalCorruptException("journal: " + what + ". " + WHAT_TO_DO);
+    }
+
+    private static final String WHAT_TO_DO =
+            "kvd has changed no segment. Keep a copy of the data directory. If the file was moved,"
+                    + " put it back; otherwise remove this member from the cluster, and add it"
+                    + " again under a new id with an empty data directory";
+}

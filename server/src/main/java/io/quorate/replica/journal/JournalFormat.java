@@ -1,0 +1,256 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The binary format of the journal. All numbers are little-endian. {@code docs/storage.md} has the
+ * tables.
+ *
+ * <p>A segment is a header, then batches that begin at multiples of eight bytes, then zeros. A
+ * batch is everything that one fsync made durable: a header, records, zeros up to a multiple of
+ * eight bytes, and a trailer. The checksum covers the whole batch, because a power cut leaves a
+ * batch whole or not, and a batch is read back as a whole.
+ */
+final class JournalFormat {
+
+    /** The format that this release writes, and the highest that it reads. */
+    static final int VERSION = 2;
+
+    /** "QUORATEJ" as it appears in the file. */
+    static final long SEGMENT_MAGIC = 0x4A455441524F5551L;
+
+    /** Bytes of a segment's header: magic, version, checksum, identity, number, bytes, zeros. */
+    static final int SEGMENT_HEADER_BYTES = 64;
+
+    static final int SEGMENT_VERSION = 8;
+    static final int SEGMENT_CRC = 12;
+    static final int SEGMENT_IDENTITY = 16;
+    static final int SEGMENT_NUMBER = 24;
+    static final int SEGMENT_BYTES = 32;
+
+    /** "QJB1" as it appears in the file. */
+    static final int BATCH_MAGIC = 0x31424A51;
+
+    /** Bytes of a batch's header. */
+    static final int BATCH_HEADER_BYTES = 40;
+
+    /**
+     * Bytes of the word at a batch's aligned end: identity plus sequence. If the batch's header is
+     * lost, this still identifies the batch.
+     */
+    static final int BATCH_TRAILER_BYTES = 8;
+
+    /** The most bytes that a batch takes beside its records. */
+    static final int BATCH_OVERHEAD_BYTES = BATCH_HEADER_BYTES + 7 + BATCH_TRAILER_BYTES;
+
+    static final int BATCH_LENGTH = 4;
+    static final int BATCH_SEQUENCE = 8;
+    static final int BATCH_IDENTITY = 16;
+    static final int BATCH_PREVIOUS_CRC = 24;
+    static final int BATCH_CRC = 28;
+
+    /**
+     * The position of the highest round that any group has promised in this batch or before. If
+     * earlier batches are lost, it still says in which rounds the node may have made promises.
+     */
+    static final int BATCH_ROUND = 32;
+
+    /** "QJEN" as it appears in the file: this segment is full, and the next one is durable. */
+    static final int CLOSED_MAGIC = 0x4E454A51;
+
+    /** Bytes of the marker after the last batch of a full segment. */
+    static final int CLOSED_BYTES = 24;
+
+    static final int CLOSED_CRC = 4;
+    static final int CLOSED_NEXT = 8;
+    static final int CLOSED_IDENTITY = 16;
+
+    /** Bytes of a record's header: length of the body, kind, entry kind, zeros or a time, group. */
+    static final int RECORD_HEADER_BYTES = 12;
+
+    static final int RECORD_KIND = 4;
+    static final int RECORD_ENTRY_KIND = 5;
+
+    /**
+     * The position of two bytes in a promise that are zero in other records: for how long the node
+     * may have promised to elect nobody, in tenths of a second, plus one. Earlier releases write 0
+     * and ignore it.
+     */
+    static final int RECORD_QUIET = 6;
+
+    static final int RECORD_GROUP = 8;
+
+    /** Body: round (8), then the node's name, which is empty if there is none. */
+    static final byte PROMISE = 1;
+
+    /** Body: index (8), term (8), payload. */
+    static final byte ENTRY = 2;
+
+    /** Body: the first index that is deleted (8). */
+    static final byte TRUNCATE_SUFFIX = 3;
+
+    /**
+     * Body: the last index that is not needed any more (8). The index up to which a Raft group's
+     * entries are committed (8) may follow. Earlier releases ignore that, as they would not a new
+     * kind of record.
+     */
+    static final byte COMPACTION_POINT = 4;
+
+    /** Body: the number of the oldest segment that is still needed (8). Its group is 0. */
+    static final byte OLDEST_SEGMENT = 5;
+
+    /** Body: index (8) and term (8) of the entry after which the group's log begins anew. */
+    static final byte REBASE = 6;
+
+    /**
+     * Body: the sequence of a batch (8) and a round (8). Everything between that batch and this
+     * record is lost or unreliable. The logs continue from where they were after the batch, and no
+     * promise in between was for a higher round. Its group is 0. It is in a segment's first batch,
+     * so that it cannot be separated from what it revokes.
+     */
+    static final byte RESUMED = 7;
+
+    /** No body. The group does not need its lost records any more. */
+    static final byte REPAIRED = 8;
+
+    /** Body: the first index (8), the last (8), and the round (8) in which they were accepted. */
+    static final byte REACCEPTED = 9;
+
+    /** Body: the index up to which the group's entries are committed (8). */
+    static final byte LEARNED = 10;
+
+    static final int REACCEPTED_BODY_BYTES = 24;
+
+    /** Bytes of the body of a {@link #COMPACTION_POINT} with a commit index. */
+    static final int COMMITTED_BODY_BYTES = 16;
+
+    /** Bytes of an entry's body before its payload. */
+    static final int ENTRY_BODY_BYTES = 16;
+
+    private static final String SEGMENT_PREFIX = "segment-";
+    private static final String SEGMENT_SUFFIX = ".journal";
+    private static final String TEMP_SUFFIX = ".tmp";
+
+    private static final long QUIET_UNIT_NANOS = 100_000_000L;
+
+    /**
+     * The assumed length of a promise of a node that did not record it: the usual election timeout.
+     */
+    private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
+
+    private JournalFormat() {}
+
+    static String segmentName(long number) {
+        return String.format(Locale.ROOT, "%s%016d%s", SEGMENT_PREFIX, number, SEGMENT_SUFFIX);
+    }
+
+    /** The number of a segment by its file name; empty if it is no segment. */
+    static Optional<Long> segmentNumber(String name) {
+        int digits = name.length() - SEGMENT_PREFIX.length() - SEGMENT_SUFFIX.length();
+        if (digits != 16) return Optional.empty();
+        if (!name.startsWith(SEGMENT_PREFIX) || !name.endsWith(SEGMENT_SUFFIX)) {
+            return Optional.empty();
+        }
+        String number = name.substring(SEGMENT_PREFIX.length(), SEGMENT_PREFIX.length() + digits);
+        if (!number.chars().allMatch(c -> c >= '0' && c <= '9')) return Optional.empty();
+        return Optional.of(Long.parseLong(number));
+    }
+
+    /** The name of a segment while it is being prepared. */
+    static String tempName(String what) {
+        return what + TEMP_SUFFIX;
+    }
+
+    /** Whether this is the name of a segment whose preparation was interrupted. */
+    static boolean isTempName(String name) {
+        return name.endsWith(TEMP_SUFFIX);
+    }
+
+    /**
+     * Encodes a time for {@link #RECORD_QUIET}, rounded up.
+     *
+     * @param quietNanos at most an hour and a half
+     */
+    static short quiet(long quietNanos) {
+        return (short) (1 + (quietNanos + QUIET_UNIT_NANOS - 1) / QUIET_UNIT_NANOS);
+    }
+
+    static long quietNanos(short quiet) {
+        if (quiet == 0) return QUIET_DEFAULT_NANOS;
+        return (Short.toUnsignedLong(quiet) - 1) * QUIET_UNIT_NANOS;
+    }
+
+    /** The size in a segment of a batch with this many bytes of header and records. */
+    static int batchBytes(int bytes) {
+        return align(bytes) + BATCH_TRAILER_BYTES;
+    }
+
+    static int align(int bytes) {
+        return (bytes + 7) & ~7;
+    }
+
+    static int entryBytes(Entry entry) {
+        return RECORD_HEADER_BYTES + ENTRY_BODY_BYTES + entry.payload().size();
+    }
+
+    static int promiseBytes(HardState promise) {
+        return RECORD_HEADER_BYTES + 8 + promise.node().map(n -> n.name().length()).orElse(0);
+    }
+
+    /** Bytes of a record whose body is one number. */
+    static int numberBytes() {
+        return RECORD_HEADER_BYTES + 8;
+    }
+
+    /** Bytes of a record whose body is the id of an entry. */
+    static int idBytes() {
+        return RECORD_HEADER_BYTES + 16;
+    }
+
+    static long recordsBytes(List<JournalRecord> records) {
+        long bytes = 0;
+        for (JournalRecord record : records) bytes += recordsBytes(record);
+        return bytes;
+    }
+
+    /** The size of a record in a batch; for entries, of all of them. */
+    static long recordsBytes(JournalRecord durable) {
+        return switch (durable) {
+            case JournalRecord.Rebased rebased -> idBytes();
+            case JournalRecord.Promised promised -> promiseBytes(promised.hardState());
+            case JournalRecord.Truncated _, JournalRecord.Learned _, JournalRecord.Superseded _ ->
+                    numberBytes();
+            case JournalRecord.Committed _ -> RECORD_HEADER_BYTES + COMMITTED_BODY_BYTES;
+            case JournalRecord.Reaccepted _ -> RECORD_HEADER_BYTES + REACCEPTED_BODY_BYTES;
+            case JournalRecord.Repaired repaired -> RECORD_HEADER_BYTES;
+            case JournalRecord.Written written -> {
+                long bytes = 0;
+                for (Entry entry : written.entries()) bytes += entryBytes(entry);
+                yield bytes;
+            }
+        };
+    }
+
+    static byte code(Entry.Kind kind) {
+        return switch (kind) {
+            case NO_OP -> 1;
+            case COMMAND -> 2;
+            case MEMBERSHIP -> 3;
+        };
+    }
+
+    static Optional<Entry.Kind> entryKind(byte code) {
+        return switch (code) {
+            case 1 -> Optional.of(Entry.Kind.NO_OP);
+            case 2 -> Optional.of(Entry.Kind.COMMAND);
+            case 3 -> Optional.of(Entry.Kind.MEMBERSHIP);
+            default -> Optional.empty();
+        };
+    }
+}

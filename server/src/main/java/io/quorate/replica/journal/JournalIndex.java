@@ -1,0 +1,256 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalHole;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The journal's in-memory index of all groups, built from the batches on disk. New batches and
+ * replayed ones are handled in the same way, so a restart finds the same state.
+ *
+ * <p>Where batches were lost, the logs have a hole. Batches after the hole may depend on lost ones,
+ * so the logs stay as they were before it, as after a crash at that point. Of the later batches
+ * only the promises count, until a record says that the logs continued from that point.
+ */
+final class JournalIndex {
+
+    private final TreeMap<GroupId, GroupIndex> logs = new TreeMap<>();
+    private final Set<GroupId> verified = new TreeSet<>();
+    private long oldestSegment;
+    private long highestRound;
+
+    /** The last batch before the hole at which the logs stop. */
+    private Optional<Long> holeAfterSequence = Optional.empty();
+
+    /**
+     * What was lost, while the batch is read with which the logs continue. That batch names every
+     * group that the node held. A group that appears later has lost nothing.
+     */
+    private Optional<JournalHole> hole = Optional.empty();
+
+    /** The number of the oldest segment that is still needed, according to the records. */
+    long oldestSegment() {
+        return oldestSegment;
+    }
+
+    /** The highest round that any group has promised. */
+    long highestRound() {
+        return highestRound;
+    }
+
+    /**
+     * The sequence of the batch after which the logs have a hole, if they have not continued since.
+     */
+    Optional<Long> holeAfterSequence() {
+        return holeAfterSequence;
+    }
+
+    /** Whether every group has all entries that it may have acknowledged. */
+    boolean isComplete() {
+        if (holeAfterSequence.isPresent()) return false;
+        return logs.values().stream().allMatch(log -> log.hole().isEmpty());
+    }
+
+    /** The log of a group, which is empty at first. */
+    GroupIndex of(GroupId group) {
+        return logs.computeIfAbsent(group, absent -> new GroupIndex(hole));
+    }
+
+    /** The same, but an unknown group stays unknown. */
+    GroupIndex peek(GroupId group) {
+        GroupIndex log = logs.get(group);
+        return log == null ? new GroupIndex(Optional.empty()) : log;
+    }
+
+    /** Holds exactly the groups of a roster. */
+    void registerGroups(Directory roster) throws JournalCorruptException {
+        for (GroupId group : List.copyOf(logs.keySet())) {
+            if (group.compareTo(roster.last()) > 0)
+                throw JournalCorruptException.notInRoster(group);
+            if (roster.hasEnded(group)) removeGroup(group);
+        }
+        of(GroupId.FIRST);
+        for (KeyspaceLocation home : roster.locations()) of(home.group());
+    }
+
+    void removeGroup(GroupId group) {
+        peek(group).truncateSuffix(0);
+        logs.remove(group);
+    }
+
+    /**
+     * Whether this is a new journal without a record of any group. In a used one, a group that has
+     * just begun may install a snapshot before its first record is durable.
+     */
+    boolean isBlank() {
+        return highestRound == 0
+                && holeAfterSequence.isEmpty()
+                && logs.values().stream().noneMatch(GroupIndex::isRecorded);
+    }
+
+    /**
+     * Records that a group's state matches this journal. Returns whether those of all groups do by
+     * now.
+     */
+    boolean markVerified(GroupId group) {
+        verified.add(group);
+        return verified.containsAll(logs.keySet());
+    }
+
+    /**
+     * Encodes a checkpoint: the records that must outlive the earlier segments. They are written at
+     * the start of a segment, and before any deletion. After a hole, they say that the logs
+     * continue.
+     */
+    BatchEncoder encodeCheckpoint(BatchEncoder encoder, long oldestNeeded) {
+        encoder.begin();
+        encoder.oldestSegment(oldestNeeded);
+        holeAfterSequence.ifPresent(behind -> encoder.resumed(behind, highestRound));
+        for (Map.Entry<GroupId, GroupIndex> group : logs.entrySet()) {
+            encoder.promise(group.getKey(), group.getValue().promise());
+            encoder.compactionPoint(group.getKey(), group.getValue().released());
+            group.getValue().learned().ifPresent(index -> encoder.learned(group.getKey(), index));
+            long committed = group.getValue().committed();
+            if (committed > 0) encoder.committed(group.getKey(), committed);
+        }
+        return encoder;
+    }
+
+    Map<GroupId, GroupIndex> all() {
+        return logs;
+    }
+
+    /** Batches after this one are lost. */
+    void markHole(long sequence) {
+        if (holeAfterSequence.isPresent()) return;
+        holeAfterSequence = Optional.of(sequence);
+        for (GroupIndex log : logs.values()) log.markGap();
+    }
+
+    private void resume(long afterSequence, long round) {
+        boolean isThere = holeAfterSequence.isPresent() && holeAfterSequence.get() == afterSequence;
+        if (!isThere) return;
+        holeAfterSequence = Optional.empty();
+        var lost = new JournalHole(round);
+        hole = Optional.of(lost);
+        for (GroupIndex log : logs.values()) log.resumed(lost);
+    }
+
+    /** No group has promised a higher round than this so far. */
+    void promisedUpTo(long round) {
+        highestRound = Math.max(highestRound, round);
+    }
+
+    /**
+     * Adds a batch with a correct checksum.
+     *
+     * @param buffer the records; the segment's offset {@code from} is its position {@code at}
+     * @throws JournalCorruptException if the records are invalid nevertheless
+     */
+    void replay(Segment segment, int batchAt, ByteBuffer buffer, int at, int from, int to)
+            throws JournalCorruptException {
+        GroupId group = null;
+        GroupIndex log = null;
+        int shift = at - from;
+        int offset = from;
+        while (offset < to) {
+            int record = offset + shift;
+            int body = record + JournalFormat.RECORD_HEADER_BYTES;
+            int end = endOfRecord(segment, buffer, shift, offset, to);
+            byte kind = buffer.get(record + JournalFormat.RECORD_KIND);
+            int number = buffer.getInt(record + JournalFormat.RECORD_GROUP);
+            if (kind == JournalFormat.OLDEST_SEGMENT) {
+                oldestSegment = buffer.getLong(body);
+            } else if (kind == JournalFormat.RESUMED) {
+                resume(buffer.getLong(body), buffer.getLong(body + 8));
+            } else if (number <= 0) {
+                throw JournalCorruptException.at(
+                        segment.name, offset, "a record of group " + number);
+            } else {
+                if (group == null || group.value() != number) {
+                    group = new GroupId(number);
+                    log = of(group);
+                    log.recorded();
+                }
+                if (kind == JournalFormat.PROMISE) {
+                    log.promised(promise(buffer, body, end + shift));
+                } else if (holeAfterSequence.isEmpty()) {
+                    switch (kind) {
+                        case JournalFormat.ENTRY ->
+                                log.entry(segment, batchAt, offset, end, buffer.getLong(body));
+                        case JournalFormat.TRUNCATE_SUFFIX ->
+                                log.truncateSuffix(buffer.getLong(body));
+                        case JournalFormat.REBASE -> log.rebase(buffer.getLong(body));
+                        case JournalFormat.COMPACTION_POINT -> {
+                            log.release(buffer.getLong(body));
+                            if (end + shift - body >= JournalFormat.COMMITTED_BODY_BYTES)
+                                log.committed(buffer.getLong(body + 8));
+                        }
+                        case JournalFormat.REPAIRED -> log.repaired();
+                        case JournalFormat.LEARNED -> log.learned(buffer.getLong(body));
+                        case JournalFormat.REACCEPTED ->
+                                log.reaccepted(
+                                        buffer.getLong(body),
+                                        buffer.getLong(body + 8),
+                                        buffer.getLong(body + 16));
+                        default ->
+                                throw JournalCorruptException.at(
+                                        segment.name, offset, "a record of unknown kind " + kind);
+                    }
+                }
+            }
+            offset = end;
+        }
+        hole = Optional.empty();
+    }
+
+    /** The end of the record at an offset. Checks that the record is long enough. */
+    private static int endOfRecord(
+            Segment segment, ByteBuffer buffer, int shift, int offset, int to)
+            throws JournalCorruptException {
+        int remaining = to - offset - JournalFormat.RECORD_HEADER_BYTES;
+        int body = remaining < 0 ? -1 : buffer.getInt(offset + shift);
+        int least =
+                remaining < 0
+                        ? 0
+                        : bodyBytesMin(buffer.get(offset + shift + JournalFormat.RECORD_KIND));
+        if (body < least || body > remaining) {
+            throw JournalCorruptException.at(segment.name, offset, "a record of length " + body);
+        }
+        return offset + JournalFormat.RECORD_HEADER_BYTES + body;
+    }
+
+    private static int bodyBytesMin(byte kind) {
+        return switch (kind) {
+            case JournalFormat.ENTRY -> JournalFormat.ENTRY_BODY_BYTES;
+            case JournalFormat.REBASE, JournalFormat.RESUMED -> 16;
+            case JournalFormat.REPAIRED -> 0;
+            case JournalFormat.REACCEPTED -> JournalFormat.REACCEPTED_BODY_BYTES;
+            default -> 8;
+        };
+    }
+
+    private static HardState promise(ByteBuffer buffer, int from, int to) {
+        int record = from - JournalFormat.RECORD_HEADER_BYTES;
+        byte[] name = new byte[to - from - 8];
+        buffer.get(from + 8, name);
+        return new HardState(
+                buffer.getLong(from),
+                name.length == 0
+                        ? Optional.empty()
+                        : Optional.of(new NodeId(new String(name, StandardCharsets.US_ASCII))),
+                JournalFormat.quietNanos(buffer.getShort(record + JournalFormat.RECORD_QUIET)));
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The queue of requests to a journal, and the steps that serve them. Its owner decides when to run
+ * each step: a thread on a real node, an actor in the simulator.
+ *
+ * <p>A turn takes all posted requests in order and checks for a prepared segment. Then it stages
+ * all waiting records as one batch and fsyncs it (group commit), unless there is no space yet.
+ * Last, it serves one fetch.
+ */
+public final class JournalQueue {
+
+    /** The limit on one fetch, by {@link Entry#bytes}; a single entry may be larger. */
+    public static final int FETCH_BYTES_MAX = 1 << 20;
+
+    /** A request to a journal. */
+    public sealed interface Request {
+
+        /** Make records durable, after all earlier ones. */
+        record Persist(GroupId group, Effect.Persist persist) implements Request {}
+
+        /** Read entries back. */
+        record Fetch(GroupId group, Effect.FetchEntries fetch) implements Request {}
+
+        /** Release entries up to an index. */
+        record Release(GroupId group, long index) implements Request {}
+
+        /** Drop all of a group that the durable roster no longer has. This is its last request. */
+        record RemoveGroup(GroupId group) implements Request {}
+    }
+
+    /**
+     * A staged batch, which is durable after the next fsync.
+     *
+     * @param persists how many requests it acknowledges
+     * @param bytes the size of its records
+     */
+    public record Staged(int persists, long bytes) {}
+
+    private final Journal journal;
+    private final SegmentPreallocator preallocator;
+    private final JournalResponses responses;
+
+    private final ArrayDeque<Request.Persist> persists = new ArrayDeque<>();
+    private final ArrayDeque<Request.Fetch> fetches = new ArrayDeque<>();
+    private final List<GroupAppend> batch = new ArrayList<>();
+    private final TreeMap<GroupId, Long> tickets = new TreeMap<>();
+    private long backlogReportedInSegment;
+    private boolean isSpareRequested;
+    private boolean hasSpace = true;
+
+    /** Takes over the journal. */
+    public JournalQueue(
+            Journal journal, SegmentPreallocator preallocator, JournalResponses responses) {
+        this.journal = journal;
+        this.preallocator = preallocator;
+        this.responses = responses;
+    }
+
+    /**
+     * Takes a request. A release takes effect at once, so it may overtake records that wait for
+     * space. Their truncations are checked here, in the order of the requests.
+     */
+    public void take(Request request) throws IOException {
+        switch (request) {
+            case Request.Persist persist -> {
+                journal.requireMayTruncate(persist.group(), persist.persist().records());
+                persists.add(persist);
+            }
+            case Request.Fetch fetch -> fetches.add(fetch);
+            case Request.Release release -> journal.release(release.group(), release.index());
+            case Request.RemoveGroup(GroupId ended) -> {
+                persists.removeIf(persist -> persist.group().equals(ended));
+                journal.removeGroup(ended);
+            }
+        }
+    }
+
+    /** Takes a prepared segment, requests the next one, and reports whether there is space. */
+    public void pollPreallocator() {
+        preallocator.take().ifPresent(this::offer);
+        if (!journal.hasSpare() && !isSpareRequested) {
+            isSpareRequested = true;
+            preallocator.request();
+        }
+        if (hasSpace != preallocator.isFailing()) return;
+        hasSpace = !hasSpace;
+        responses.spaceChanged(hasSpace);
+    }
+
+    private void offer(SpareSegment spare) {
+        isSpareRequested = false;
+        journal.offer(spare);
+    }
+
+    /**
+     * Stages the waiting records, as far as they fit into one batch. If there is no space, they are
+     * staged again later.
+     *
+     * @return what has to be synced; empty if nothing waits or there is no space
+     */
+    public Optional<Staged> stage() throws IOException {
+        reportBacklogs();
+        long bytes = collectBatch();
+        if (batch.isEmpty() || !journal.hasSpaceFor(bytes)) return Optional.empty();
+        try {
+            journal.stage(batch);
+        } catch (DiskFullException noSpace) {
+            return Optional.empty();
+        }
+        for (int i = batch.size(); i > 0; i--) persists.poll();
+        return Optional.of(new Staged(batch.size(), bytes));
+    }
+
+    /**
+     * Once for each new segment, notifies the groups of their entries in older ones, so that they
+     * release them.
+     */
+    private void reportBacklogs() throws IOException {
+        if (backlogReportedInSegment == journal.currentSegment()) return;
+        backlogReportedInSegment = journal.currentSegment();
+        journal.deleteUnusedSegments();
+        journal.backlogs().forEach(responses::backlog);
+    }
+
+    /** Collects the next batch. Returns its size. */
+    private long collectBatch() {
+        batch.clear();
+        tickets.clear();
+        long bytes = 0;
+        for (Request.Persist next : persists) {
+            long more = JournalFormat.recordsBytes(next.persist().records());
+            if (bytes > 0 && bytes + more > journal.limits().batchBytesMax()) break;
+            bytes += more;
+            batch.add(new GroupAppend(next.group(), next.persist().records()));
+            tickets.put(next.group(), next.persist().ticket());
+        }
+        return bytes;
+    }
+
+    /** Makes the staged batch durable, and acknowledges its requests. */
+    public void sync() throws IOException {
+        journal.sync();
+        for (Map.Entry<GroupId, Long> last : tickets.entrySet()) {
+            responses.persisted(last.getKey(), last.getValue());
+        }
+    }
+
+    /** Whether a fetch waits. */
+    public boolean hasFetch() {
+        return !fetches.isEmpty();
+    }
+
+    /** Serves the oldest fetch. */
+    public void fetch() throws IOException, JournalCorruptException {
+        Request.Fetch next = fetches.remove();
+        Effect.FetchEntries fetch = next.fetch();
+        int bytesMax = Math.min(fetch.bytesMax(), FETCH_BYTES_MAX);
+        List<Entry> entries = journal.read(next.group(), fetch.from(), fetch.to(), bytesMax);
+        responses.fetched(next.group(), fetch.ticket(), entries);
+    }
+}

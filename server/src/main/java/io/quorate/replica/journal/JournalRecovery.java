@@ -1,0 +1,351 @@
+package io.quorate.replica.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Crash recovery of the journal: decides what a restart accepts, and tells a torn write from
+ * corruption. First it reads and checks everything, and changes nothing. Then it cleans up. Each
+ * step of the clean-up can be interrupted and repeated.
+ *
+ * <p>A power cut explains three things: a bad last batch in the last segment, because at most one
+ * batch is on its way to the disk; files that were being prepared; and old segments that were being
+ * deleted. Everything else is corruption. Lost batches before an intact one are a hole. The logs
+ * stop there, and the intact batch says up to which round the node may have made promises. All
+ * other corruption is refused.
+ */
+final class JournalRecovery {
+
+    /**
+     * The journal as it was found.
+     *
+     * @param segments in order; the last one is for new batches. Empty for a new journal
+     * @param sequence the sequence of the last batch
+     * @param crc the checksum of the last batch
+     * @param holes the lost parts, with their positions
+     */
+    record Found(
+            long identity,
+            List<Segment> segments,
+            JournalIndex groups,
+            long sequence,
+            int crc,
+            List<String> holes) {}
+
+    /** How many holes are listed. With more, the disk is lost anyway. */
+    private static final int HOLES_LISTED_MAX = 16;
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10);
+
+    private final Disk disk;
+    private final ExpectedJournal expected;
+    private final List<Segment> segments = new ArrayList<>();
+    private final List<String> tempFiles = new ArrayList<>();
+    private final List<String> holes = new ArrayList<>();
+    private JournalIndex groups = new JournalIndex();
+
+    private long identity;
+    private BatchReader reader;
+    private long sequence;
+    private int crc;
+    private int lastBatchAt;
+
+    /** The position of the last byte after the last batch that is not zero. */
+    private int tornTo;
+
+    private JournalRecovery(Disk disk, ExpectedJournal expected) {
+        this.disk = disk;
+        this.expected = expected;
+    }
+
+    /**
+     * Reads, checks and cleans up.
+     *
+     * @throws JournalCorruptException if a power cut cannot explain the corruption; nothing was
+     *     changed
+     * @throws JournalVersionException if a later release wrote it; nothing was changed
+     */
+    static Found run(Disk disk, ExpectedJournal expected)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        var recovery = new JournalRecovery(disk, expected);
+        try {
+            return recovery.find();
+        } catch (IOException | JournalCorruptException | JournalVersionException e) {
+            for (Segment segment : recovery.segments) segment.file.close();
+            throw e;
+        }
+    }
+
+    private Found find() throws IOException, JournalCorruptException, JournalVersionException {
+        open(names());
+        refuseUnexpected();
+        read(segments);
+        refuseLostOldest();
+        readNeededSegments();
+        cleanUp();
+        return new Found(identity, segments, groups, sequence, crc, List.copyOf(holes));
+    }
+
+    /**
+     * Reads the needed segments. The first of them begins with the records that must outlive the
+     * earlier ones. Remains of earlier segments are ignored, because they may be corrupt or
+     * incomplete.
+     */
+    private void readNeededSegments() throws IOException, JournalCorruptException {
+        long oldest = groups.oldestSegment();
+        List<Segment> needed = segments.stream().filter(each -> each.number >= oldest).toList();
+        if (needed.size() < segments.size()) read(needed);
+    }
+
+    private void refuseUnexpected() throws JournalCorruptException {
+        switch (expected) {
+            case ExpectedJournal.MayBeMissing _ -> {}
+            case ExpectedJournal.MustExist _ -> {
+                if (segments.isEmpty()) throw JournalCorruptException.missing();
+            }
+            case ExpectedJournal.WithIdentity(long its) -> {
+                if (segments.isEmpty()) throw JournalCorruptException.missing();
+                if (identity != its) throw JournalCorruptException.wrongIdentity(identity, its);
+            }
+        }
+    }
+
+    private void read(List<Segment> from) throws IOException, JournalCorruptException {
+        groups = new JournalIndex();
+        holes.clear();
+        sequence = 0;
+        for (Segment segment : from) readBatches(segment, segment == from.getFirst());
+        if (!from.isEmpty()) requireOnlyTornTail(from.getLast());
+    }
+
+    private SortedMap<Long, String> names() throws IOException, JournalCorruptException {
+        var names = new TreeMap<Long, String>();
+        for (Disk.Name name : disk.list()) {
+            Optional<Long> number = JournalFormat.segmentNumber(name.name());
+            if (number.isPresent()) {
+                if (!name.isFile()) {
+                    throw JournalCorruptException.at(name.name(), 0, "this is not a plain file");
+                }
+                names.put(number.get(), name.name());
+            } else if (JournalFormat.isTempName(name.name()) && name.isFile()) {
+                tempFiles.add(name.name());
+            }
+        }
+        return names;
+    }
+
+    private void open(SortedMap<Long, String> names)
+            throws IOException, JournalCorruptException, JournalVersionException {
+        for (Map.Entry<Long, String> entry : names.entrySet()) {
+            long number = entry.getKey();
+            String name = entry.getValue();
+            DiskFile file = disk.open(name);
+            // The size is known only after the header is read, and the reader does not need it
+            // before.
+            segments.add(new Segment(number, name, file, 0));
+            SegmentHeader header = SegmentHeader.read(file, name, number);
+            segments.set(segments.size() - 1, new Segment(number, name, file, header.bytes()));
+            if (segments.size() == 1) identity = header.identity();
+            if (header.identity() != identity) {
+                throw JournalCorruptException.at(name, 0, "the segment belongs to another journal");
+            }
+            if (number != names.firstKey() + segments.size() - 1) {
+                String missing = JournalFormat.segmentName(number - 1);
+                throw JournalCorruptException.at(missing, 0, "the segment is missing");
+            }
+        }
+        reader = new BatchReader(identity);
+    }
+
+    /** Reads a segment's batches. Lost batches between them are a hole. */
+    private void readBatches(Segment segment, boolean isFirst)
+            throws IOException, JournalCorruptException {
+        reader.open(segment);
+        int from = JournalFormat.SEGMENT_HEADER_BYTES;
+        segment.end = from;
+        segment.extents = 0;
+        int offset = nextBatch(segment, from);
+        while (offset < segment.bytes) {
+            boolean opensTheJournal = isFirst && offset == JournalFormat.SEGMENT_HEADER_BYTES;
+            if (!opensTheJournal && !isNext(segment.end, offset)) recordHole(segment, offset);
+            take(segment, offset);
+            segment.end = reader.next();
+            offset = nextBatch(segment, segment.end);
+        }
+        boolean isLast = segment == segments.getLast();
+        if (isLast && segment.end == JournalFormat.SEGMENT_HEADER_BYTES) {
+            throw JournalCorruptException.at(
+                    segment.name, segment.end, "the first batch of the last segment is damaged");
+        }
+    }
+
+    /**
+     * The position of the next intact batch from an offset on that may follow the earlier ones, or
+     * the end of the segment. In an intact segment it is at the offset, or there is none. Undamaged
+     * batches in the wrong place are skipped.
+     */
+    private int nextBatch(Segment segment, int from) throws IOException {
+        if (isLater(from)) return from;
+        int end = segment.bytes & ~7;
+        for (int offset = notZero(from, end); offset < end; offset = notZero(offset + 8, end)) {
+            reader.moveWindow(offset, Integer.BYTES);
+            if (reader.window().getInt(reader.at(offset)) != JournalFormat.BATCH_MAGIC) continue;
+            if (isLater(offset)) return offset;
+        }
+        return segment.bytes;
+    }
+
+    private boolean isLater(int offset) throws IOException {
+        return reader.load(offset) && reader.sequence() > sequence;
+    }
+
+    private boolean isNext(int end, int offset) {
+        return offset == end && reader.sequence() == sequence + 1 && reader.previousCrc() == crc;
+    }
+
+    private void recordHole(Segment segment, int offset) {
+        groups.markHole(sequence);
+        if (holes.size() == HOLES_LISTED_MAX) return;
+        holes.add(
+                "journal file "
+                        + segment.name
+                        + ", offset "
+                        + offset
+                        + ": here is batch "
+                        + reader.sequence()
+                        + ", and the batches after batch "
+                        + sequence
+                        + " are damaged or missing");
+    }
+
+    private void take(Segment segment, int offset) throws JournalCorruptException {
+        sequence = reader.sequence();
+        crc = reader.crc();
+        lastBatchAt = offset;
+        int from = reader.recordsFrom();
+        groups.promisedUpTo(reader.round());
+        groups.replay(segment, offset, reader.window(), reader.at(from), from, reader.recordsTo());
+    }
+
+    /**
+     * Accepts only a torn tail. That is a single batch, the next one. After the last intact batch
+     * there must be no header or trailer of another batch of this journal, and no marker that the
+     * journal continued.
+     */
+    private void requireOnlyTornTail(Segment last) throws IOException, JournalCorruptException {
+        tornTo = last.end;
+        int end = last.bytes & ~7;
+        for (int offset = notZero(last.end, end); offset < end; offset = notZero(offset + 8, end)) {
+            reader.moveWindow(offset, 8);
+            long word = reader.window().getLong(reader.at(offset));
+            tornTo = offset + 8;
+            if ((int) word == JournalFormat.CLOSED_MAGIC) refuseClosed(last, offset);
+            if ((int) word == JournalFormat.BATCH_MAGIC) refuseOtherHeader(last, offset);
+            long trailerOf = word - identity;
+            if (trailerOf > sequence + 1 && trailerOf - sequence <= last.bytes) {
+                throw laterBatchFound(last, trailerOf, offset);
+            }
+        }
+    }
+
+    /** The offset of the first word that is not zero, or the end. Most of a segment is zeros. */
+    private int notZero(int from, int end) throws IOException {
+        for (int offset = from; offset < end; offset += ZEROS.capacity()) {
+            int length = Math.min(ZEROS.capacity(), end - offset);
+            reader.moveWindow(offset, length);
+            int at = reader.at(offset);
+            ByteBuffer chunk = reader.window().duplicate().limit(at + length).position(at);
+            int same = chunk.mismatch(ZEROS.duplicate().limit(length));
+            if (same >= 0) return (offset + same) & ~7;
+        }
+        return end;
+    }
+
+    private void refuseOtherHeader(Segment last, int offset)
+            throws IOException, JournalCorruptException {
+        if (last.bytes - offset < JournalFormat.BATCH_HEADER_BYTES) return;
+        reader.moveWindow(offset, JournalFormat.BATCH_HEADER_BYTES);
+        int at = reader.at(offset);
+        ByteBuffer window = reader.window();
+        if (window.getLong(at + JournalFormat.BATCH_IDENTITY) != identity) return;
+        long found = window.getLong(at + JournalFormat.BATCH_SEQUENCE);
+        if (offset == last.end && found == sequence + 1) return;
+        throw laterBatchFound(last, found, offset);
+    }
+
+    private JournalCorruptException laterBatchFound(Segment last, long found, int offset) {
+        return JournalCorruptException.at(
+                last.name,
+                last.end,
+                "batch "
+                        + (sequence + 1)
+                        + " is damaged or missing here, and what is left of batch "
+                        + found
+                        + " stands behind it at "
+                        + offset);
+    }
+
+    private void refuseClosed(Segment last, int offset)
+            throws IOException, JournalCorruptException {
+        reader.moveWindow(offset, Math.min(JournalFormat.CLOSED_BYTES, last.bytes - offset));
+        if (!SegmentEndMarker.isAt(reader.window(), reader.at(offset), identity)) return;
+        String missing = JournalFormat.segmentName(last.number + 1);
+        throw JournalCorruptException.at(
+                missing, 0, "the segment is missing: " + last.name + " says that it was written");
+    }
+
+    /**
+     * If a hole includes even the record that names the oldest segment, the node has lost
+     * everything.
+     */
+    private void refuseLostOldest() throws JournalCorruptException {
+        if (segments.isEmpty() || groups.oldestSegment() == 0) return;
+        if (segments.getFirst().number <= groups.oldestSegment()) return;
+        throw JournalCorruptException.at(
+                JournalFormat.segmentName(groups.oldestSegment()), 0, "the segment is missing");
+    }
+
+    /**
+     * Removes what a power cut has left. Everything was checked before. Old segments go last,
+     * because the batch that gives them up may not be durable yet.
+     */
+    private void cleanUp() throws IOException {
+        for (String tempFile : tempFiles) disk.delete(tempFile);
+        disk.syncDirectory();
+        if (!segments.isEmpty()) truncateTornTail(segments.getLast());
+        Iterator<Segment> oldest = segments.iterator();
+        while (oldest.hasNext()) {
+            Segment segment = oldest.next();
+            if (segment.number >= groups.oldestSegment()) break;
+            oldest.remove();
+            segment.file.close();
+            disk.delete(segment.name);
+            disk.syncDirectory();
+        }
+    }
+
+    /**
+     * Writes the last batch again, because a process that ended before its fsync may have left the
+     * batch only in the page cache. Writes zeros after it, so that no torn byte is ever read.
+     */
+    private void truncateTornTail(Segment last) throws IOException {
+        reader.open(last);
+        int bytes = last.end - lastBatchAt;
+        reader.moveWindow(lastBatchAt, bytes);
+        int at = reader.at(lastBatchAt);
+        last.file.write(lastBatchAt, reader.window().duplicate().limit(at + bytes).position(at));
+        ByteBuffer zeros = ByteBuffer.allocate(Math.min(1 << 20, Math.max(0, tornTo - last.end)));
+        for (int offset = last.end; offset < tornTo; offset += zeros.limit()) {
+            zeros.clear().limit(Math.min(zeros.capacity(), tornTo - offset));
+            last.file.write(offset, zeros);
+        }
+        last.file.sync();
+    }
+}

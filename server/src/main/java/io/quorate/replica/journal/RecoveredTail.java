@@ -1,0 +1,60 @@
+package io.quorate.replica.journal;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.SkippedEntries;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The part of the log with which an engine restarts: the newest entries, and only the necessary
+ * facts about earlier ones. So a log of any length fits into memory.
+ */
+record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
+
+    /** The limit on the entries' bytes, for all groups together; a single entry may be larger. */
+    static final long BYTES_MAX = 32L << 20;
+
+    private static final int READ_BYTES = 4 << 20;
+
+    /** Reads all that a log holds from an index on. */
+    static RecoveredTail read(
+            EntryReader reader, GroupId group, GroupIndex log, long from, long bytesMax)
+            throws IOException, JournalCorruptException {
+        var newest = new ArrayDeque<Entry>();
+        var lastOfTerms = new ArrayList<LogId>();
+        var memberships = new ArrayList<Entry>();
+        // Entries above the learned ones may have gaps, so they cannot be summed up.
+        long skippable = log.learned().orElse(Long.MAX_VALUE);
+        long bytes = 0;
+        long next = from;
+        while (true) {
+            List<Entry> read = reader.read(group, log, next, Long.MAX_VALUE, READ_BYTES);
+            if (read.isEmpty()) break;
+            next = read.getLast().index() + 1;
+            for (Entry entry : read) {
+                newest.add(entry);
+                bytes += entry.bytes();
+                while (bytes > bytesMax
+                        && newest.size() > 1
+                        && newest.peek().index() <= skippable) {
+                    Entry skipped = newest.remove();
+                    bytes -= skipped.bytes();
+                    skip(skipped, lastOfTerms, memberships);
+                }
+            }
+        }
+        return new RecoveredTail(new SkippedEntries(lastOfTerms, memberships), List.copyOf(newest));
+    }
+
+    private static void skip(Entry entry, List<LogId> lastOfTerms, List<Entry> memberships) {
+        boolean isSameTerm = !lastOfTerms.isEmpty() && lastOfTerms.getLast().term() == entry.term();
+        if (isSameTerm) lastOfTerms.removeLast();
+        lastOfTerms.add(entry.id());
+        if (entry.kind() == Entry.Kind.MEMBERSHIP) memberships.add(entry);
+    }
+}

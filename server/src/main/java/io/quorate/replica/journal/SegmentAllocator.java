@@ -1,0 +1,49 @@
+package io.quorate.replica.journal;
+
+import java.io.IOException;
+
+/**
+ * Creates preallocated segment files. Immutable, so another thread than the journal's may use it.
+ */
+public final class SegmentAllocator {
+
+    private final Disk disk;
+    private final int segmentBytes;
+    private final String name;
+
+    SegmentAllocator(Disk disk, int segmentBytes, String name) {
+        this.disk = disk;
+        this.segmentBytes = segmentBytes;
+        this.name = name;
+    }
+
+    /**
+     * Creates a durable file of zeros. If that fails, it deletes the file, and the caller may try
+     * again.
+     *
+     * @throws DiskFullException if there is no space for it
+     */
+    public SpareSegment prepare() throws IOException {
+        try {
+            DiskFile file = disk.create(name, segmentBytes);
+            try {
+                file.sync();
+                return new SpareSegment(name, file, segmentBytes);
+            } catch (IOException e) {
+                file.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            discard(e);
+            throw e;
+        }
+    }
+
+    private void discard(IOException because) {
+        try {
+            disk.delete(name);
+        } catch (IOException e) {
+            because.addSuppressed(e);
+        }
+    }
+}

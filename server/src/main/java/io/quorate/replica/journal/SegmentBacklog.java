@@ -1,0 +1,27 @@
+package io.quorate.replica.journal;
+
+import java.util.List;
+
+/**
+ * A group's entries that keep full segments from being deleted. The journal deletes segments only
+ * from its oldest end, so one old entry keeps everything that any group has written after it.
+ *
+ * @param marks one for each such segment, the newest first
+ */
+public record SegmentBacklog(List<Mark> marks) {
+
+    /**
+     * @param index the group's highest in a segment
+     * @param laterBytes how much all groups have written after that segment
+     */
+    public record Mark(long index, long laterBytes) {}
+
+    /** The highest index after which at least so many bytes were written; 0 if there is none. */
+    public long indexBehind(long bytes) {
+        return marks.stream()
+                .filter(mark -> mark.laterBytes() >= bytes)
+                .mapToLong(Mark::index)
+                .max()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.replica.NodeQuotas;
+import io.quorate.replica.watch.WatchShares;
+
+/** One group's shares of the budgets that the node's loop owns. */
+public record GroupBudgets(
+        LatestCache cache, LogMemory log, WatchShares watches, NodeQuotas quotas) {
+
+    /** For another group of the same node. Any thread may call this. */
+    public GroupBudgets another() {
+        return new GroupBudgets(cache, log.newShares(), watches.another(), quotas.another());
+    }
+
+    /** Releases the shares. The group has had its last turn, which has ended its watches. */
+    public void release() {
+        log.release();
+        quotas.scans().hold(0);
+        quotas.leases().hold(0);
+        quotas.transfers().release();
+    }
+}

@@ -1,0 +1,183 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.core.state.KeyValueMachine;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Reconciles a node's groups with group 1. It makes the node host what the directory names, makes
+ * the groups that the node leads follow the cluster's members, and balances their leaders. It keeps
+ * no plan: each run compares the actual state with the desired one, so any node continues another's
+ * work.
+ */
+public final class GroupReconciler {
+
+    /** The least time between two reconciliations. */
+    private static final long RECONCILE_NANOS = 100_000_000;
+
+    /** How long group 1 may have no leader: far longer than an election takes. */
+    private static final long ISOLATION_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** The node. It opens and closes replicas. */
+    public interface Host {
+
+        /**
+         * Stores a directory durably, and then hosts its groups and rings and no others. This may
+         * take a while.
+         *
+         * @param epoch that of group 1, with which new groups begin
+         */
+        void follow(Directory directory, long epoch);
+
+        /** The zones that this node and its peers have announced; empty for one that has none. */
+        Map<NodeId, String> announcedZones();
+    }
+
+    private final GroupScheduler scheduler;
+    private final Host host;
+    private final LeaderBalancer balancer;
+    private final RingReconciler rings;
+
+    /**
+     * The newest first, because it has the fewest clients that a leadership transfer would disturb.
+     */
+    private final SortedMap<GroupId, ManagedGroup> groups =
+            new TreeMap<>(Comparator.reverseOrder());
+
+    private Directory directory;
+    private long nextReconcileNanos = Long.MIN_VALUE;
+    private long isolationDeadlineNanos = Long.MAX_VALUE;
+
+    /**
+     * @param stored the directory that the host has stored last
+     */
+    public GroupReconciler(NodeId self, Directory stored, GroupScheduler scheduler, Host host) {
+        this.directory = stored;
+        this.scheduler = scheduler;
+        this.host = host;
+        this.rings = new RingReconciler(scheduler, this::first, this::directory, this::zones);
+        this.balancer = new LeaderBalancer(self);
+    }
+
+    /** Manages a consensus group from now on. Group 1 comes before the first reconciliation. */
+    public void register(GroupId group, Engine engine, KeyValueMachine state) {
+        groups.put(group, new ManagedGroup(group, engine, state, scheduler));
+    }
+
+    /** The reconciler of the rings. */
+    public RingReconciler rings() {
+        return rings;
+    }
+
+    /** Stops managing a group that was unregistered. */
+    public void unregister(GroupId group) {
+        groups.remove(group);
+    }
+
+    /**
+     * The newest directory that this node has seen. After a restart, group 1 replays older ones. To
+     * follow them would bring ended groups back, without their votes.
+     */
+    public Directory directory() {
+        Directory applied = first().state.directory();
+        return applied.version() > directory.version() ? applied : directory;
+    }
+
+    /** The members' zones, as far as this node knows them. The directory may not have them yet. */
+    public Zones zones() {
+        Members cluster = first().engine.view().members();
+        return first().state.directory().zones().updated(cluster.ids(), host.announcedZones());
+    }
+
+    private ManagedGroup first() {
+        return groups.get(GroupId.FIRST);
+    }
+
+    /** Does what is due. The loop calls this after each pass, and several times a second. */
+    public void reconcile(long nowNanos) {
+        Directory newest = directory();
+        if (newest.version() != directory.version()) {
+            directory = newest;
+            host.follow(newest, first().state.epoch());
+        }
+        if (nowNanos < nextReconcileNanos) return;
+        nextReconcileNanos = nowNanos + RECONCILE_NANOS;
+        if (first().isIdleLeader()) recordZones();
+        if (directory.locations().isEmpty()) return;
+        rings.reconcile();
+        Members cluster = first().state.members().orElse(Members.NONE);
+        if (first().isIdleLeader()) freeNames();
+        for (KeyspaceLocation location : first().state.directory().locations()) {
+            ManagedGroup managed = groups.get(location.group());
+            if (managed != null && managed.isIdleLeader()) managed.syncMembers(cluster);
+            if (managed != null && managed.isIdleLeader()) upgradeVersion(managed);
+        }
+        transferIfIsolated(nowNanos);
+        var voters = new TreeSet<>(first().engine.view().members().nextVoters());
+        voters.retainAll(scheduler.connected());
+        voters.removeIf(voter -> !first().mayLead(voter));
+        balancer.rebalance(groups.values(), voters);
+        groups.values().forEach(ManagedGroup::reconcileEnds);
+    }
+
+    /** Group 1 does not wait for a node that it has removed, but this group may still have it. */
+    private void upgradeVersion(ManagedGroup managed) {
+        int version = first().state.clusterVersion();
+        if (managed.state.clusterVersion() < version
+                && scheduler.allSupport(managed.engine.view().members().ids(), version))
+            managed.propose(new Command.RaiseVersion(version));
+    }
+
+    private void recordZones() {
+        KeyValueMachine state = first().state;
+        if (state.clusterVersion() < ClusterVersion.WITH_GROUPS) return;
+        Zones zones = zones();
+        if (!zones.equals(state.directory().zones())) first().propose(new Command.SetZones(zones));
+    }
+
+    /** A keyspace ends in its own log first, so no write there succeeds after its name is free. */
+    private void freeNames() {
+        for (KeyspaceLocation location : first().state.directory().locations()) {
+            ManagedGroup managed = groups.get(location.group());
+            int keyspace = location.keyspace().id();
+            if (managed != null && managed.state.keyspaces().isDeleted(keyspace)) {
+                first().propose(new Command.DeleteKeyspace(keyspace));
+            }
+        }
+    }
+
+    /**
+     * A removed node may never learn of its removal, and then its groups would never follow. So a
+     * node transfers their leadership when it has lost contact with group 1.
+     */
+    private void transferIfIsolated(long nowNanos) {
+        EngineView cluster = first().engine.view();
+        if (cluster.leader().isPresent()) isolationDeadlineNanos = Long.MAX_VALUE;
+        else
+            isolationDeadlineNanos =
+                    Math.min(isolationDeadlineNanos, nowNanos + ISOLATION_TIMEOUT_NANOS);
+        if (nowNanos < isolationDeadlineNanos && cluster.role() != EngineStatus.Role.OUTSIDER)
+            return;
+        isolationDeadlineNanos = Long.MAX_VALUE;
+        for (ManagedGroup managed : groups.values()) {
+            if (managed.isIdleLeader())
+                managed.nextTransferee(cluster.members(), scheduler.connected())
+                        .ifPresent(managed::transferLeadership);
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Schedules the turns of a node's replicas, each with its mailbox, and limits their requests on
+ * overload. A replica gets a turn when it has input or its timer is due, in the order in which that
+ * happened. So idle groups cost nothing, and a busy one cannot keep the others waiting.
+ */
+public final class GroupScheduler implements Mailboxes {
+
+    /** A pass begins no further turn after this time, so that messages leave and arrive. */
+    private static final long PASS_NANOS_MAX = 5_000_000;
+
+    /** Each group may have this part of the node's requests, even if others have taken all. */
+    private static final int OWN_SHARE_DIVISOR = 200;
+
+    private static final ReplicaInput TICK = new ReplicaInput.Tick();
+
+    private static final class Slot {
+        private final GroupReplica replica;
+        private final Queue<ReplicaInput> mailbox = new ArrayDeque<>();
+        private int requests;
+        private long wakeNanos = Long.MIN_VALUE;
+        private boolean isQueued;
+
+        Slot(GroupReplica replica) {
+            this.replica = replica;
+        }
+    }
+
+    private final int requestsMax;
+    private final LongSupplier clock;
+    private final LongConsumer turnDurations;
+    private final Map<GroupId, Slot> slots = new LinkedHashMap<>();
+    private final Queue<Slot> runQueue = new ArrayDeque<>();
+    private final NavigableMap<NodeId, ReplicaInput.PeerConnected> connectedPeers = new TreeMap<>();
+    private final DiskWatchdog watchdog = new DiskWatchdog();
+    private Optional<ReplicaInput.Liveness> liveness = Optional.empty();
+    private boolean hasSpace = true;
+    private volatile boolean isDiskStalled;
+    private Optional<Failure> refusal = Optional.empty();
+    private int turnsLeft;
+    private int requests;
+    private long refused;
+
+    /**
+     * @param requestsMax how many client requests may wait or be in flight, in all groups together
+     * @param clock monotonic, in nanoseconds
+     * @param turnDurations learns how long each turn took
+     */
+    public GroupScheduler(int requestsMax, LongSupplier clock, LongConsumer turnDurations) {
+        this.requestsMax = requestsMax;
+        this.clock = clock;
+        this.turnDurations = turnDurations;
+    }
+
+    /**
+     * The journal as the replicas should use it. If it leaves their records waiting, they all get
+     * {@link ReplicaInput.DiskStall}.
+     */
+    public JournalPort watched(JournalPort journal) {
+        return new JournalPort() {
+            @Override
+            public void persist(GroupId group, Effect.Persist persist) {
+                watchdog.submitted(group, persist.ticket());
+                journal.persist(group, persist);
+            }
+
+            @Override
+            public void fetch(GroupId group, Effect.FetchEntries fetch) {
+                journal.fetch(group, fetch);
+            }
+
+            @Override
+            public void release(GroupId group, long index) {
+                journal.release(group, index);
+            }
+        };
+    }
+
+    /** Whether the journal has space for new entries. */
+    public boolean hasSpace() {
+        return hasSpace;
+    }
+
+    /** The members that the failure detector considers dead. */
+    public SortedSet<NodeId> dead() {
+        return liveness.map(ReplicaInput.Liveness::dead).orElse(Collections.emptySortedSet());
+    }
+
+    /** Whether the disk hangs. Any thread may ask. */
+    public boolean isDiskStalled() {
+        return isDiskStalled;
+    }
+
+    /** Registers a replica, and tells it what the others know of the peers and the disk. */
+    public void register(GroupId group, GroupReplica replica) {
+        var slot = new Slot(replica);
+        InvariantViolation.require(slots.put(group, slot) == null, "%s moves in twice", group);
+        if (isDiskStalled) slot.mailbox.add(new ReplicaInput.DiskStall(true));
+        slot.mailbox.addAll(connectedPeers.values());
+        liveness.ifPresent(slot.mailbox::add);
+        if (!hasSpace) slot.mailbox.add(new ReplicaInput.JournalSpace(false));
+        queue(slot);
+    }
+
+    /**
+     * Unregisters a replica after a last turn, in which it responds to all callers. Not during a
+     * pass.
+     */
+    public void unregister(GroupId group) {
+        Slot slot = slots.remove(group);
+        runQueue.remove(slot);
+        requests -= slot.requests;
+        slot.mailbox.add(new ReplicaInput.Stop());
+        slot.replica.turn(clock.getAsLong(), slot.mailbox);
+        watchdog.remove(group);
+    }
+
+    @Override
+    public void post(GroupId group, ReplicaInput input) {
+        Slot slot = slots.get(group);
+        if (input instanceof ReplicaInput.Persisted(long ticket)) watchdog.persisted(group, ticket);
+        if (!(input instanceof ReplicaInput.Request request)) {
+            if (slot != null) deliver(slot, input);
+        } else if (slot == null || refusal.isPresent()) {
+            request.refuse(refusal.orElse(new Failure.NotLeader(Optional.empty())));
+        } else if (requests >= requestsMax && slot.requests >= requestsMax / OWN_SHARE_DIVISOR) {
+            refused++;
+            slot.replica.refuse(request);
+        } else {
+            requests++;
+            slot.requests++;
+            deliver(slot, request);
+        }
+    }
+
+    @Override
+    public void postAll(ReplicaInput input) {
+        if (input instanceof ReplicaInput.PeerConnected peer) connectedPeers.put(peer.node(), peer);
+        if (input instanceof ReplicaInput.PeerClosed(NodeId peer)) connectedPeers.remove(peer);
+        if (input instanceof ReplicaInput.Liveness latest) liveness = Optional.of(latest);
+        if (input instanceof ReplicaInput.JournalSpace space) hasSpace = space.hasSpace();
+        for (Slot slot : slots.values()) deliver(slot, input);
+    }
+
+    private void deliver(Slot slot, ReplicaInput input) {
+        slot.mailbox.add(input);
+        queue(slot);
+    }
+
+    private void queue(Slot slot) {
+        if (!slot.isQueued) runQueue.add(slot);
+        slot.isQueued = true;
+    }
+
+    /**
+     * Gives at most one turn to each replica that needs one.
+     *
+     * @return how many inputs the turns found
+     */
+    public int pass() {
+        long begun = clock.getAsLong();
+        for (Slot slot : slots.values()) {
+            if (wakeNanos(slot) <= begun) queue(slot);
+        }
+        int inputs = 0;
+        long now = begun;
+        turnsLeft = runQueue.size();
+        while (turnsLeft > 0 && now - begun < PASS_NANOS_MAX) {
+            turnsLeft--;
+            Slot slot = runQueue.remove();
+            inputs += slot.mailbox.size();
+            turn(now, slot);
+            long ended = clock.getAsLong();
+            turnDurations.accept(ended - now);
+            now = ended;
+        }
+        turnsLeft = 0;
+        checkDisk(now);
+        return inputs;
+    }
+
+    private void checkDisk(long now) {
+        if (hasSpace) watchdog.check(now);
+        else watchdog.full();
+        if (watchdog.isStalled() == isDiskStalled) return;
+        isDiskStalled = watchdog.isStalled();
+        postAll(new ReplicaInput.DiskStall(isDiskStalled));
+    }
+
+    /** Whether a pass is under way, and other replicas wait for their turn in it. */
+    public boolean hasTurnsLeft() {
+        return turnsLeft > 0;
+    }
+
+    /**
+     * The tick comes last, so that no timer runs out while the message that it waits for is here.
+     */
+    private void turn(long now, Slot slot) {
+        slot.isQueued = false;
+        if (wakeNanos(slot) <= now) slot.mailbox.add(TICK);
+        slot.replica.turn(now, slot.mailbox);
+        slot.wakeNanos = slot.replica.wakeNanos();
+        int open = slot.replica.requestsInFlight();
+        for (ReplicaInput late : slot.mailbox) {
+            if (late instanceof ReplicaInput.Request) open++;
+        }
+        requests += open - slot.requests;
+        slot.requests = open;
+    }
+
+    /** When the next pass is needed, unless something arrives before. It may lie in the past. */
+    public long wakeNanos() {
+        if (!runQueue.isEmpty()) return Long.MIN_VALUE;
+        long first = watchdog.wakeNanos();
+        for (Slot slot : slots.values()) first = Math.min(first, wakeNanos(slot));
+        return first;
+    }
+
+    /**
+     * A node that refuses everybody must not campaign. It needs ticks only to respond and to step
+     * down.
+     */
+    private long wakeNanos(Slot slot) {
+        boolean isPaused = refusal.isPresent() && slot.requests == 0 && !slot.replica.leads();
+        return isPaused ? Long.MAX_VALUE : slot.wakeNanos;
+    }
+
+    /** Refuses every request from now on, or stops doing so. */
+    public void refuseAll(Optional<Failure> why) {
+        refusal = why;
+    }
+
+    /**
+     * Begins an orderly stop, which may go on once there are no {@link #requests}. Each replica
+     * counts as having one until its next turn, because it may owe other members responses.
+     */
+    public void drain() {
+        refuseAll(Optional.of(new Failure.ShuttingDown()));
+        for (Slot slot : slots.values()) {
+            requests++;
+            slot.requests++;
+            deliver(slot, new ReplicaInput.Drain());
+        }
+    }
+
+    /** Whether this node can store what its groups and rings take. */
+    public boolean canWrite() {
+        return hasSpace && !isDiskStalled && !isRefusing();
+    }
+
+    /** Why every request is refused, if it is. */
+    public Optional<Failure> refusal() {
+        return refusal;
+    }
+
+    /** Whether every request is refused. */
+    public boolean isRefusing() {
+        return refusal.isPresent();
+    }
+
+    /** The client requests that wait or are in flight. */
+    public int requests() {
+        return requests;
+    }
+
+    /** How many requests were refused because there were too many. */
+    public long refused() {
+        return refused;
+    }
+
+    /** Whether none of some nodes is connected with a release that lacks a cluster version. */
+    boolean allSupport(Collection<NodeId> nodes, int clusterVersion) {
+        return nodes.stream()
+                .map(connectedPeers::get)
+                .allMatch(peer -> peer == null || peer.clusterVersion() >= clusterVersion);
+    }
+
+    /** Whether a member may be made the leader of a group, as far as this node knows. */
+    boolean mayLead(GroupId group, NodeId member) {
+        Slot slot = slots.get(group);
+        return slot != null && slot.replica.mayLead(member);
+    }
+
+    /** This node, and the peers whose connections to it are open. */
+    public SortedSet<NodeId> connected() {
+        return Collections.unmodifiableSortedSet(connectedPeers.navigableKeySet());
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.journal.JournalQueue.Request;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Group commit across groups: gives the journal the requests of all groups of one pass as one
+ * batch. A fast disk would otherwise get an fsync after each turn. The last turn does not wait, so
+ * a lone group applies entries while the disk works. Owned by the loop.
+ */
+public final class JournalBatcher implements JournalPort {
+
+    private final Consumer<List<Request>> journal;
+    private final BooleanSupplier hasTurnsLeft;
+    private List<Request> batch = new ArrayList<>();
+
+    /**
+     * @param hasTurnsLeft whether the current pass may give another group a turn
+     */
+    public JournalBatcher(Consumer<List<Request>> journal, BooleanSupplier hasTurnsLeft) {
+        this.journal = journal;
+        this.hasTurnsLeft = hasTurnsLeft;
+    }
+
+    @Override
+    public void persist(GroupId group, Effect.Persist persist) {
+        post(new Request.Persist(group, persist));
+    }
+
+    @Override
+    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+        post(new Request.Fetch(group, fetch));
+    }
+
+    @Override
+    public void release(GroupId group, long index) {
+        post(new Request.Release(group, index));
+    }
+
+    private void post(Request post) {
+        batch.add(post);
+        if (!hasTurnsLeft.getAsBoolean()) flush();
+    }
+
+    /** Submits the batch, because the pass has ended. */
+    public void flush() {
+        if (batch.isEmpty()) return;
+        journal.accept(batch);
+        batch = new ArrayList<>();
+    }
+}

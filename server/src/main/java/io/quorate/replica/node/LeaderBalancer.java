@@ -1,0 +1,60 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.LeaderDistribution;
+import io.quorate.core.engine.GroupId;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Balances the leaders over the nodes when a group or a voter has appeared. Once they are even it
+ * stops, so an operator's choice of a leader stays. It never moves the leader of group 1.
+ */
+final class LeaderBalancer {
+
+    private final NodeId self;
+    private SortedSet<NodeId> votersBefore = new TreeSet<>();
+    private SortedSet<GroupId> groupsBefore = new TreeSet<>();
+
+    /** Limited, because an unhealthy member of an older release transfers each leadership back. */
+    private int movesLeft;
+
+    LeaderBalancer(NodeId self) {
+        this.self = self;
+    }
+
+    /**
+     * @param voters those that are up and healthy
+     */
+    void rebalance(Collection<ManagedGroup> managedGroups, SortedSet<NodeId> voters) {
+        var groups = new TreeSet<GroupId>();
+        managedGroups.forEach(managed -> groups.add(managed.group));
+        if (!groupsBefore.containsAll(groups) || !votersBefore.containsAll(voters))
+            movesLeft = 2 * managedGroups.size();
+        groupsBefore = groups;
+        votersBefore = voters;
+        if (movesLeft == 0 || managedGroups.stream().anyMatch(ManagedGroup::hasOpenRequest)) return;
+        List<NodeId> leaders =
+                managedGroups.stream()
+                        .flatMap(managed -> managed.engine.view().leader().stream())
+                        .toList();
+        if (leaders.size() < managedGroups.size()) return;
+        Optional<LeaderDistribution.Move> move = LeaderDistribution.next(voters, leaders);
+        if (move.isEmpty()) movesLeft = 0;
+        else if (move.get().from().equals(self)) transferOne(managedGroups, move.get().to());
+    }
+
+    private void transferOne(Collection<ManagedGroup> managedGroups, NodeId to) {
+        for (ManagedGroup managed : managedGroups) {
+            if (managed.group.isFirst() || !managed.isIdleLeader() || !managed.mayTransferTo(to))
+                continue;
+            movesLeft--;
+            managed.transferLeadership(to);
+            return;
+        }
+    }
+}

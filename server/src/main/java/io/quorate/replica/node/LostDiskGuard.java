@@ -1,0 +1,138 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Keeps a node that lost its disk from taking part in its cluster. A node with a new data directory
+ * may be new itself. Or it may have lost an earlier directory, and with it votes and entries that
+ * it had promised to keep. The node cannot tell, but the other members can: each remembers the data
+ * directory with which it first met the node. So the node stays isolated until every member has
+ * accepted it. It neither receives nor sends messages, and thus neither votes nor leads. This keeps
+ * two nodes that lost their disks from electing each other while a third member, which knows both,
+ * is up.
+ *
+ * <p>A new cluster must be able to start while one member is still down. So the node waits only a
+ * limited time for silent members. If such a member appears later and refuses the node, the node
+ * obeys.
+ *
+ * <p>Owned by the node's loop.
+ */
+public final class LostDiskGuard {
+
+    /** Acts on the status of the data directory, and stores it durably. */
+    public interface Owner {
+
+        /**
+         * Sets the status of the data directory. If the disk is full, it becomes durable later. If
+         * the node restarts before that, it begins with the earlier status, and asks the members
+         * again.
+         */
+        void statusChanged(DataDirStatus status);
+    }
+
+    private final NodeId self;
+    private final long timeoutNanos;
+    private final Owner owner;
+    private final Set<NodeId> acceptedBy = new TreeSet<>();
+    private Members members;
+    private DataDirStatus status;
+    private Optional<Long> firstAcceptedNanos = Optional.empty();
+
+    /**
+     * @param status the status that was stored last
+     * @param members the members that the node knows when it starts; empty if it waits to be added
+     * @param timeoutNanos how long the node waits for silent members after another member has
+     *     accepted it
+     */
+    public LostDiskGuard(
+            NodeId self, DataDirStatus status, Members members, long timeoutNanos, Owner owner) {
+        this.self = self;
+        this.status = status;
+        this.members = members;
+        this.timeoutNanos = timeoutNanos;
+        this.owner = owner;
+        confirmIfAllAccepted();
+    }
+
+    /** The current status of the data directory. */
+    public DataDirStatus status() {
+        return status;
+    }
+
+    /** Whether the node may exchange messages with its peers. */
+    public boolean participates() {
+        return switch (status) {
+            case DataDirStatus.Confirmed _, DataDirStatus.Unconfirmed _ -> true;
+            case DataDirStatus.New _, DataDirStatus.Refused _ -> false;
+        };
+    }
+
+    /** Time has passed. */
+    public void tick(long nowNanos) {
+        if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
+        if (nowNanos - firstAcceptedNanos.get() >= timeoutNanos)
+            setStatus(new DataDirStatus.Unconfirmed());
+    }
+
+    /** Takes the current members, which may or may not have changed. */
+    public void members(Members current) {
+        if (current == members) return;
+        members = current;
+        confirmIfAllAccepted();
+    }
+
+    /** A peer accepted the node with its current data directory. */
+    public void accepted(long nowNanos, NodeId by) {
+        if (status instanceof DataDirStatus.Confirmed) return;
+        acceptedBy.add(by);
+        if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
+        if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
+        // Nobody asks a node for its vote before it is a member, and its log comes from a leader.
+        if (status instanceof DataDirStatus.New && members.isEmpty())
+            setStatus(new DataDirStatus.Unconfirmed());
+        confirmIfAllAccepted();
+    }
+
+    /**
+     * A peer refused the node, because it knows the node by another data directory. If all members
+     * have already accepted the node, the peer is wrong.
+     */
+    public void refused(NodeId by) {
+        acceptedBy.remove(by);
+        switch (status) {
+            case DataDirStatus.New _, DataDirStatus.Unconfirmed _ ->
+                    setStatus(new DataDirStatus.Refused(by));
+            case DataDirStatus.Confirmed _, DataDirStatus.Refused _ -> {}
+        }
+    }
+
+    /**
+     * A peer says that the node was removed. If its own log does not say so, the node was removed
+     * with another data directory. Members that lost their disks could then elect it beside the
+     * real cluster.
+     */
+    public void removed(NodeId by) {
+        if (!members.isRemoved(self)) refused(by);
+    }
+
+    private void confirmIfAllAccepted() {
+        boolean isOpen =
+                status instanceof DataDirStatus.New || status instanceof DataDirStatus.Unconfirmed;
+        if (isOpen && isAcceptedByAll()) setStatus(new DataDirStatus.Confirmed());
+    }
+
+    private boolean isAcceptedByAll() {
+        if (members.isEmpty()) return false;
+        return members.ids().stream().allMatch(id -> id.equals(self) || acceptedBy.contains(id));
+    }
+
+    private void setStatus(DataDirStatus next) {
+        status = next;
+        owner.statusChanged(next);
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.DigestVerdict;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.MembershipSync;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One consensus group that the {@link GroupReconciler} manages. It requests nothing new while a
+ * request is open.
+ */
+final class ManagedGroup implements ChangeCallback, WriteCallback {
+
+    final GroupId group;
+    final Engine engine;
+    final KeyValueMachine state;
+    private final GroupScheduler scheduler;
+    private int openRequests;
+    private int transferAttempts;
+    private int refusedSteps;
+    private long earlierCommit = Long.MAX_VALUE;
+    private Members syncedClusterMembers = Members.NONE;
+    private Members syncedGroupMembers = Members.NONE;
+
+    ManagedGroup(GroupId group, Engine engine, KeyValueMachine state, GroupScheduler scheduler) {
+        this.group = group;
+        this.engine = engine;
+        this.state = state;
+        this.scheduler = scheduler;
+    }
+
+    /** Whether this node leads the group, and has no request in flight. */
+    boolean isIdleLeader() {
+        return !hasOpenRequest() && engine.view().leads();
+    }
+
+    boolean hasOpenRequest() {
+        return openRequests > 0;
+    }
+
+    /**
+     * Takes the next step towards the cluster's members, if there is one. Steps that the group
+     * refuses give way to the others in turn.
+     */
+    void syncMembers(Members cluster) {
+        Members own = engine.view().members();
+        if (cluster.equals(syncedClusterMembers) && own.equals(syncedGroupMembers)) return;
+        List<MembershipChange> steps = MembershipSync.steps(own, cluster);
+        if (!steps.isEmpty()) {
+            submit(
+                    new ReplicaInput.Change(
+                            steps.get(Math.floorMod(refusedSteps, steps.size())), this));
+        } else {
+            syncedClusterMembers = cluster;
+            syncedGroupMembers = own;
+        }
+    }
+
+    /** Whether a member is not known to be too unhealthy to lead. */
+    boolean mayLead(NodeId member) {
+        return scheduler.mayLead(group, member);
+    }
+
+    /**
+     * Whether a voter is healthy, and has all that was committed at the last reconciliation, so a
+     * leadership transfer would be short. A diverged group is never transferred: to name its leader
+     * is to choose the state that stays, which only the operator may do.
+     */
+    boolean mayTransferTo(NodeId voter) {
+        if (state.digestVerdict() instanceof DigestVerdict.Diverged || !mayLead(voter))
+            return false;
+        EngineStatus status = engine.status();
+        return status.members().voters().contains(voter)
+                && earlierCommit > 0
+                && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
+    }
+
+    /** Another voter that is connected, that keeps up, and that the cluster has not removed. */
+    Optional<NodeId> nextTransferee(Members cluster, Set<NodeId> connected) {
+        List<NodeId> candidates =
+                engine.view().members().nextVoters().stream()
+                        .filter(
+                                voter ->
+                                        !cluster.isRemoved(voter)
+                                                && mayTransferTo(voter)
+                                                && connected.contains(voter))
+                        .toList();
+        // In turn, because the transferee may have been removed too without knowing it.
+        return candidates.isEmpty()
+                ? Optional.empty()
+                : Optional.of(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
+    }
+
+    void reconcileEnds() {
+        earlierCommit = engine.view().commitIndex();
+    }
+
+    void transferLeadership(NodeId to) {
+        submit(new ReplicaInput.Transfer(Optional.of(to), this));
+    }
+
+    void propose(Command command) {
+        submit(new ReplicaInput.Write(CommandCodec.encode(command), this));
+    }
+
+    private void submit(ReplicaInput.Request request) {
+        openRequests++;
+        scheduler.post(group, request);
+    }
+
+    @Override
+    public void done(ReplicaPosition position, Optional<NodeId> leader) {
+        openRequests--;
+        refusedSteps = 0;
+    }
+
+    @Override
+    public void done(Outcome outcome, ReplicaPosition position) {
+        openRequests--;
+    }
+
+    /** The next reconciliation finds what is still to do. */
+    @Override
+    public void failed(Failure failure) {
+        openRequests--;
+        if (failure instanceof Failure.WouldLoseQuorum
+                || failure instanceof Failure.WouldLoseHealthyMajority) refusedSteps++;
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.replica.node;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.RingEnvelope;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Reconciles a node's rings with group 1. It notifies each ring's replica of its ring and the
+ * voters, and forwards the changes that replicas request to the leader. They repeat a request until
+ * the change has happened.
+ */
+public final class RingReconciler {
+
+    private static final class RingView {
+        private final Outbox outbox;
+        private long ringVersion = -1;
+        private List<NodeId> voters = List.of();
+        private int clusterVersion = ClusterVersion.WITH_GROUPS;
+
+        RingView(Outbox outbox) {
+            this.outbox = outbox;
+        }
+    }
+
+    private final GroupScheduler scheduler;
+    private final Supplier<ManagedGroup> first;
+    private final Supplier<Directory> directory;
+    private final Supplier<Zones> zones;
+    private final Map<GroupId, RingView> views = new TreeMap<>();
+
+    RingReconciler(
+            GroupScheduler scheduler,
+            Supplier<ManagedGroup> first,
+            Supplier<Directory> directory,
+            Supplier<Zones> zones) {
+        this.scheduler = scheduler;
+        this.first = first;
+        this.directory = directory;
+        this.zones = zones;
+    }
+
+    /** Begins to manage a ring whose replica has just been registered. */
+    public void register(GroupId ring, Outbox outbox) {
+        views.put(ring, new RingView(outbox));
+        reconcile();
+    }
+
+    /** Stops managing a ring that was unregistered. */
+    public void unregister(GroupId ring) {
+        views.remove(ring);
+    }
+
+    void reconcile() {
+        if (views.isEmpty()) return;
+        List<NodeId> voters = List.copyOf(first.get().engine.view().members().voters());
+        for (KeyspaceLocation location : directory.get().locations()) {
+            RingView view = views.get(location.group());
+            if (view != null)
+                sendUpdates(location.group(), view, location.ring().orElseThrow(), voters);
+        }
+    }
+
+    private void sendUpdates(GroupId group, RingView view, Ring ring, List<NodeId> voters) {
+        int version = first.get().state.clusterVersion();
+        if (view.clusterVersion < version && scheduler.allSupport(ring.holders(), version)) {
+            view.clusterVersion = version;
+            scheduler.post(
+                    group, new ReplicaInput.RingUpdate(new ClusterUpdate.VersionChanged(version)));
+        }
+        if (view.ringVersion != ring.version()) {
+            view.ringVersion = ring.version();
+            // A removed member keeps its links until it has transferred its rows.
+            view.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
+            scheduler.post(group, new ReplicaInput.RingUpdate(new ClusterUpdate.RingChanged(ring)));
+        }
+        if (!view.voters.equals(voters)) {
+            view.voters = voters;
+            scheduler.post(
+                    group, new ReplicaInput.RingUpdate(new ClusterUpdate.MembersChanged(voters)));
+        }
+    }
+
+    /** A replica on this node requests a change. */
+    public void requestChange(GroupId ring, RingChange change) {
+        EngineView engineView = first.get().engine.view();
+        if (engineView.leads()) proposeChange(ring, change);
+        else
+            engineView
+                    .leader()
+                    .ifPresent(
+                            leader ->
+                                    views.get(ring)
+                                            .outbox
+                                            .send(ring, leader, new RingChangeRequest(change)));
+    }
+
+    private void proposeChange(GroupId ring, RingChange change) {
+        ManagedGroup firstGroup = first.get();
+        var command = new Command.ChangeRing(ring, change);
+        Directory current = firstGroup.state.directory();
+        // A newcomer's zone must be in the log before it is given a copy.
+        if (!current.zones().equals(zones.get())) return;
+        Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));
+        if (firstGroup.engine.view().leads() && changed.version() > current.version())
+            firstGroup.propose(command);
+    }
+
+    /**
+     * Mailboxes for the messages of peers, which intercept requests to change a ring and pass on
+     * everything else.
+     *
+     * @param outbox for the responses of rings that are not registered yet, or not any more
+     */
+    public Mailboxes intercept(Mailboxes others, Outbox outbox) {
+        return new Mailboxes() {
+            @Override
+            public void post(GroupId group, ReplicaInput input) {
+                if (input instanceof ReplicaInput.FromPeer(NodeId from, RingEnvelope envelope)
+                        && !views.containsKey(group))
+                    envelope.refusal().ifPresent(refusal -> outbox.send(group, from, refusal));
+                if (input instanceof ReplicaInput.FromPeer(NodeId _, RingChangeRequest request))
+                    proposeChange(group, request.change());
+                else others.post(group, input);
+            }
+
+            @Override
+            public void postAll(ReplicaInput input) {
+                others.postAll(input);
+            }
+        };
+    }
+}

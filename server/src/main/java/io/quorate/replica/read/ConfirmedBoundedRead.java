@@ -1,0 +1,23 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaPosition;
+
+/**
+ * A read with bounded staleness that was served like a linearizable one. The state includes
+ * everything that was acknowledged when the read arrived.
+ */
+record ConfirmedBoundedRead(ReadCallback callback) implements ReadCallback {
+
+    @Override
+    public void serve(KeyValueMachine state, ReplicaPosition position) {
+        callback.serve(state, position.withStaleness(0));
+    }
+
+    @Override
+    public void failed(Failure failure) {
+        callback.failed(failure);
+    }
+}

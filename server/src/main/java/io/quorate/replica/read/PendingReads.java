@@ -1,0 +1,111 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.Alarm;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The linearizable reads that wait. First they wait by ticket until the engine has confirmed a read
+ * index, and then by that index until the state machine has applied it.
+ */
+final class PendingReads {
+
+    /**
+     * How long a read may wait in all until its index is applied, which is about as long as callers
+     * wait. If the store is stalled for longer, no caller is left, and the read only takes the
+     * place of another.
+     */
+    static final long WAIT_NANOS_MAX = 5_000_000_000L;
+
+    private record Batch(long requestedNanos, List<ReadCallback> callbacks) {}
+
+    private record Confirmed(long index, Batch requested) {}
+
+    private final Map<Long, Batch> requested = new LinkedHashMap<>();
+    private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    /**
+     * Takes the reads of a turn.
+     *
+     * @param nowNanos the time before any member was asked for the index
+     */
+    void requested(long ticket, long nowNanos, List<ReadCallback> callbacks) {
+        requested.put(ticket, new Batch(nowNanos, callbacks));
+        size += callbacks.size();
+    }
+
+    void confirmed(long ticket, long index) {
+        Batch batch = requested.remove(ticket);
+        if (batch != null) confirmed.add(new Confirmed(index, batch));
+    }
+
+    /** Fails a ticket's reads. Returns how many there were. */
+    int refused(long ticket, Failure failure) {
+        Batch batch = requested.remove(ticket);
+        return batch == null ? 0 : fail(batch.callbacks(), failure);
+    }
+
+    /**
+     * Fails the reads whose confirmed index was not applied in time. Returns how many there were.
+     * The engine itself limits how long a confirmation takes.
+     */
+    int expire(long nowNanos, Failure failure) {
+        int expired = 0;
+        for (int left = confirmed.size(); left > 0; left--) {
+            Confirmed next = confirmed.poll();
+            if (nowNanos - next.requested().requestedNanos() < WAIT_NANOS_MAX) confirmed.add(next);
+            else expired += fail(next.requested().callbacks(), failure);
+        }
+        return expired;
+    }
+
+    void arm(Alarm alarm) {
+        for (Confirmed each : confirmed)
+            alarm.at(each.requested().requestedNanos() + WAIT_NANOS_MAX);
+    }
+
+    /** Fails all waiting reads. */
+    void refuseAll(Failure failure) {
+        List<Batch> all = new ArrayList<>(requested.values());
+        requested.clear();
+        while (!confirmed.isEmpty()) all.add(confirmed.poll().requested());
+        all.forEach(batch -> fail(batch.callbacks(), failure));
+    }
+
+    /**
+     * Passes every read whose index is applied to {@code serve}.
+     *
+     * @param onConfirmed receives first the time at which such an index was requested
+     */
+    void serveApplied(long appliedIndex, LongConsumer onConfirmed, Consumer<ReadCallback> serve) {
+        for (int left = confirmed.size(); left > 0; left--) {
+            Confirmed next = confirmed.poll();
+            if (next.index() > appliedIndex) {
+                confirmed.add(next);
+                continue;
+            }
+            onConfirmed.accept(next.requested().requestedNanos());
+            size -= next.requested().callbacks().size();
+            next.requested().callbacks().forEach(serve);
+        }
+    }
+
+    private int fail(List<ReadCallback> callbacks, Failure failure) {
+        size -= callbacks.size();
+        for (ReadCallback callback : callbacks) callback.failed(failure);
+        return callbacks.size();
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.Timed;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Queues and serves all reads of a replica, at every consistency level. Each is served as soon as
+ * its condition holds, and never before. Most conditions hold once a read index that the engine has
+ * confirmed is applied. A session's read is also served as soon as its floor is reached.
+ */
+public final class ReadQueue implements Timed {
+
+    /** Gives access to the state. */
+    interface StateAccess {
+
+        /** The replica's current position. */
+        ReplicaPosition position();
+
+        /** Serves a read. */
+        void serve(ReadCallback callback, ReplicaPosition position);
+
+        /** Another member that has everything that was committed, if one is known. */
+        Optional<NodeId> leader();
+    }
+
+    private static final Failure STALLED = new Failure.Overloaded("store");
+
+    private final StateAccess server;
+    private final ReplicaObserver observer;
+    private final PendingReads pending = new PendingReads();
+    private final SessionReads sessions;
+    private final StalenessTracker freshness = new StalenessTracker();
+    private List<ReadCallback> arrived = new ArrayList<>();
+    private long lastTicket;
+
+    public ReadQueue(StateAccess server, ReplicaObserver observer) {
+        this.server = server;
+        this.observer = observer;
+        this.sessions = new SessionReads(server, observer);
+    }
+
+    /** The number of waiting reads. Indexes that are confirmed on their behalf do not count. */
+    public int size() {
+        return pending.size() - sessions.rounds() + sessions.size();
+    }
+
+    /** How many of them wait for their session's floor. */
+    public int sessionsWaiting() {
+        return sessions.size();
+    }
+
+    /** How many reads have had to wait for their session's floor. */
+    public long sessionWaits() {
+        return sessions.waits();
+    }
+
+    /** Serves a read if its condition holds. Otherwise the read waits. */
+    public void submit(long nowNanos, ReplicaInput.ReadRequest request) {
+        switch (request) {
+            case ReplicaInput.Read(ReplicaInput.ReadLevel level, ReadCallback callback) -> {
+                switch (level) {
+                    case LINEARIZABLE -> arrived.add(callback);
+                    case EVENTUAL -> server.serve(callback, server.position());
+                }
+            }
+            case ReplicaInput.ReadAtRevision(long revision, ReadCallback callback) ->
+                    readAtLeast(
+                            new MinRevisionRead(revision, new RevisionRead(revision, callback)));
+            case ReplicaInput.ReadAtLeast(long revision, ReadCallback callback) ->
+                    readAtLeast(new MinRevisionRead(revision, callback));
+            case ReplicaInput.ReadSession read -> sessions.submit(nowNanos, read);
+            case ReplicaInput.ReadBounded(long stalenessNanosMax, ReadCallback callback) -> {
+                OptionalLong staleness = freshness.stalenessNanos(nowNanos);
+                boolean isFresh =
+                        staleness.isPresent() && staleness.getAsLong() <= stalenessNanosMax;
+                if (isFresh) {
+                    server.serve(callback, server.position().withStaleness(staleness.getAsLong()));
+                } else {
+                    arrived.add(new ConfirmedBoundedRead(callback));
+                }
+            }
+        }
+    }
+
+    private void readAtLeast(MinRevisionRead read) {
+        boolean isApplied = server.position().revision() >= read.revision();
+        if (isApplied) server.serve(read, server.position());
+        else arrived.add(read);
+    }
+
+    /**
+     * The ticket under which the engine should confirm a read index, if this turn's reads need one.
+     */
+    public OptionalLong requestReadIndex(long nowNanos) {
+        sessions.nextRound().ifPresent(arrived::add);
+        if (arrived.isEmpty()) return OptionalLong.empty();
+        pending.requested(++lastTicket, nowNanos, arrived);
+        arrived = new ArrayList<>();
+        return OptionalLong.of(lastTicket);
+    }
+
+    public void confirmed(long ticket, long index) {
+        pending.confirmed(ticket, index);
+    }
+
+    public void refused(long ticket, Failure failure) {
+        observer.readsFailed(failure, pending.refused(ticket, failure));
+    }
+
+    /** Serves the reads whose conditions hold now that an index is applied. */
+    public void applied(long appliedIndex) {
+        sessions.serveReached();
+        pending.serveApplied(
+                appliedIndex,
+                freshness::confirmed,
+                callback -> server.serve(callback, server.position()));
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        sessions.expire(nowNanos);
+        int expired = pending.expire(nowNanos, STALLED);
+        if (expired > 0) observer.readsFailed(STALLED, expired);
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        sessions.arm(alarm);
+        pending.arm(alarm);
+    }
+
+    /** Fails all waiting reads, including those of this turn. */
+    public void refuseAll(Failure failure) {
+        pending.refuseAll(failure);
+        sessions.refuseAll(failure);
+        for (ReadCallback callback : arrived) callback.failed(failure);
+        arrived = new ArrayList<>();
+    }
+}

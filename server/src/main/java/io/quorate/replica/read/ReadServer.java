@@ -1,0 +1,41 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.util.Optional;
+
+/** Serves a replica's state to readers, and tracks the position that responses carry. */
+public final class ReadServer implements ReadQueue.StateAccess {
+
+    private final EngineView bearings;
+    private final KeyValueMachine state;
+    private ReplicaPosition position;
+
+    public ReadServer(EngineView bearings, KeyValueMachine state) {
+        this.bearings = bearings;
+        this.state = state;
+        this.position = ReplicaPosition.of(bearings.round(), state);
+    }
+
+    /** The same object is returned until the position changes. */
+    @Override
+    public ReplicaPosition position() {
+        long round = bearings.round();
+        if (!position.isAt(round, state)) position = ReplicaPosition.of(round, state);
+        return position;
+    }
+
+    @Override
+    public void serve(ReadCallback callback, ReplicaPosition at) {
+        callback.serve(state, at);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return bearings.leads() ? Optional.empty() : bearings.leader();
+    }
+}

@@ -1,0 +1,191 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.session.Floor;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Session reads (read-your-writes, monotonic reads) whose sessions have seen more than this replica
+ * has applied. They wait a short time until the replica has reached their floors. After that,
+ * another member is the better choice.
+ *
+ * <p>For waiting reads, the replica also asks the leader for its commit index. Everything that a
+ * response can have returned was committed before the read arrived. So if that index is applied and
+ * the floor is still not reached, no response of this cluster in this epoch can have produced that
+ * floor.
+ */
+final class SessionReads {
+
+    /** How many reads may wait. Further ones fail at once, because this member is behind. */
+    static final int WAITING_MAX = 4_096;
+
+    /** The longest wait, which is shorter than clients wait before they try another member. */
+    static final long WAIT_NANOS_MAX = 500_000_000;
+
+    private record Waiting(long number, long deadlineNanos, ReplicaInput.ReadSession read) {
+
+        static final Comparator<Waiting> LOWEST_FLOOR_FIRST =
+                Comparator.<Waiting, Floor>comparing(waiting -> waiting.read().floor())
+                        .thenComparingLong(Waiting::number);
+    }
+
+    private final ReadQueue.StateAccess server;
+    private final ReplicaObserver observer;
+    private final TreeSet<Waiting> waiting = new TreeSet<>(Waiting.LOWEST_FLOOR_FIRST);
+    private long lastNumber;
+    private long lastRequested;
+    private int rounds;
+
+    /** No waiting read has an earlier deadline. */
+    private long dueNanos;
+
+    SessionReads(ReadQueue.StateAccess server, ReplicaObserver observer) {
+        this.server = server;
+        this.observer = observer;
+    }
+
+    int size() {
+        return waiting.size();
+    }
+
+    /** How many reads have had to wait. */
+    long waits() {
+        return lastNumber;
+    }
+
+    /** How many indexes are being confirmed. */
+    int rounds() {
+        return rounds;
+    }
+
+    /** Serves a read if its floor is reached. Otherwise the read waits, if the limit allows. */
+    void submit(long nowNanos, ReplicaInput.ReadSession read) {
+        ReplicaPosition here = server.position();
+        if (here.reached().hasReached(read.floor())) {
+            server.serve(read.callback(), here);
+        } else if (here.reached().isOfLaterEpochThan(read.floor())) {
+            read.callback().failed(new Failure.OtherEpoch(read.floor(), here.reached()));
+        } else if (waiting.size() >= WAITING_MAX) {
+            fail(read);
+        } else {
+            long wait = Math.min(read.waitNanosMax(), WAIT_NANOS_MAX);
+            if (waiting.isEmpty() || wait < dueNanos - nowNanos) dueNanos = nowNanos + wait;
+            waiting.add(new Waiting(++lastNumber, nowNanos + wait, read));
+        }
+    }
+
+    /** Requests a read index on behalf of all reads that began to wait since the last one. */
+    Optional<ReadCallback> nextRound() {
+        if (lastRequested == lastNumber) return Optional.empty();
+        lastRequested = lastNumber;
+        rounds++;
+        return Optional.of(new Round(lastNumber));
+    }
+
+    /** Serves the reads whose floors the state has reached in the meantime. */
+    void serveReached() {
+        Floor here = server.position().reached();
+        while (!waiting.isEmpty() && !isAhead(waiting.first(), here)) {
+            Waiting next = waiting.pollFirst();
+            if (here.hasReached(next.read().floor())) {
+                server.serve(next.read().callback(), server.position());
+            } else {
+                next.read().callback().failed(new Failure.OtherEpoch(next.read().floor(), here));
+            }
+        }
+    }
+
+    private static boolean isAhead(Waiting waiting, Floor here) {
+        return waiting.read().floor().compareTo(here) > 0;
+    }
+
+    /** Fails the reads that have timed out. */
+    void expire(long nowNanos) {
+        if (waiting.isEmpty()) return;
+        var next = new Alarm(nowNanos);
+        List<Waiting> expired = new ArrayList<>();
+        for (Waiting each : waiting) {
+            if (nowNanos - each.deadlineNanos() >= 0) expired.add(each);
+            else next.at(each.deadlineNanos());
+        }
+        dueNanos = next.nanos();
+        for (Waiting each : expired) {
+            waiting.remove(each);
+            fail(each.read());
+        }
+    }
+
+    void arm(Alarm alarm) {
+        if (!waiting.isEmpty()) alarm.at(dueNanos);
+    }
+
+    private void fail(ReplicaInput.ReadSession read) {
+        Floor here = server.position().reached();
+        Failure behind = new Failure.Behind(read.floor(), here, server.leader());
+        observer.readsFailed(behind, 1);
+        read.callback().failed(behind);
+    }
+
+    /** Fails all waiting reads. */
+    void refuseAll(Failure failure) {
+        List<Waiting> all = List.copyOf(waiting);
+        waiting.clear();
+        for (Waiting each : all) each.read().callback().failed(failure);
+    }
+
+    /**
+     * Fails the waiting reads up to a number, whose floors cannot be valid. Everything that was
+     * committed when they arrived is applied.
+     */
+    private void failUnreachable(long lastOfRound) {
+        Floor here = server.position().reached();
+        for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
+            Waiting next = each.next();
+            if (next.number() > lastOfRound) continue;
+            each.remove();
+            Floor floor = next.read().floor();
+            next.read()
+                    .callback()
+                    .failed(
+                            floor.isOfLaterEpochThan(here)
+                                    ? new Failure.OtherEpoch(floor, here)
+                                    : new Failure.FutureFloor(floor, here));
+        }
+    }
+
+    /**
+     * A request for a read index. If it fails, the reads go on waiting, because the state may still
+     * reach their floors.
+     */
+    private final class Round implements ReadCallback {
+
+        private final long lastOfRound;
+
+        Round(long lastOfRound) {
+            this.lastOfRound = lastOfRound;
+        }
+
+        @Override
+        public void serve(KeyValueMachine state, ReplicaPosition standing) {
+            rounds--;
+            failUnreachable(lastOfRound);
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            rounds--;
+        }
+    }
+}

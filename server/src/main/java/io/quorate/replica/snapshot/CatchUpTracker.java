@@ -1,0 +1,82 @@
+package io.quorate.replica.snapshot;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineStatus;
+
+import java.util.TreeMap;
+
+/**
+ * The members that have received a snapshot, but still lack the entries written since it was taken.
+ * The journal keeps those entries until the members have them. Otherwise each member would need one
+ * snapshot after another for as long as clients write.
+ */
+public final class CatchUpTracker {
+
+    private static final class Member {
+        long matchIndex;
+        long progressNanos;
+
+        /** The end of the log at the last check. A member that has reached it has caught up. */
+        long goal = Long.MAX_VALUE;
+
+        Member(long matchIndex, long progressNanos) {
+            this.matchIndex = matchIndex;
+            this.progressNanos = progressNanos;
+        }
+    }
+
+    private final long timeoutNanos;
+    private final TreeMap<NodeId, Member> members = new TreeMap<>();
+
+    /**
+     * @param timeoutNanos if a member makes no progress for this long, the journal stops keeping
+     *     entries for it
+     */
+    public CatchUpTracker(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /** A member now holds everything up to an index. */
+    public void begin(long nowNanos, NodeId member, long index) {
+        members.put(member, new Member(index, nowNanos));
+    }
+
+    /** Whether there are no such members. */
+    public boolean isEmpty() {
+        return members.isEmpty();
+    }
+
+    /**
+     * Checks the progress of the members. Those that are not members any more, or that another node
+     * leads, are dropped.
+     */
+    public void tick(long nowNanos, EngineStatus engine) {
+        members.entrySet()
+                .removeIf(
+                        each -> {
+                            Long match = engine.matchIndexes().get(each.getKey());
+                            return match == null
+                                    || isDone(nowNanos, each.getValue(), match, engine.lastIndex());
+                        });
+    }
+
+    private boolean isDone(long nowNanos, Member member, long match, long lastIndex) {
+        if (match > member.matchIndex) {
+            member.matchIndex = match;
+            member.progressNanos = nowNanos;
+        }
+        if (member.matchIndex >= member.goal) return true;
+        member.goal = lastIndex;
+        return nowNanos - member.progressNanos >= timeoutNanos;
+    }
+
+    /**
+     * The journal must keep everything after this index for them; the highest possible value if
+     * there are none.
+     */
+    public long neededIndex() {
+        long needed = Long.MAX_VALUE;
+        for (Member member : members.values()) needed = Math.min(needed, member.matchIndex);
+        return needed;
+    }
+}

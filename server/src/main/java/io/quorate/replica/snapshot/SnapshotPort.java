@@ -1,0 +1,48 @@
+package io.quorate.replica.snapshot;
+
+import io.quorate.core.Bytes;
+
+/**
+ * The snapshot operations on disk, as a replica uses them. Each call returns at once. The work runs
+ * in the order of the calls, and a {@link SnapshotResult} brings the result later, so a replica
+ * never waits for a disk.
+ */
+public interface SnapshotPort {
+
+    /**
+     * The index at which the state that the node started with was installed from a snapshot, or 0.
+     */
+    long initialSnapshotIndex();
+
+    /** Takes a snapshot of the state; {@link SnapshotResult.Taken}. */
+    void take();
+
+    /** Reads from a snapshot that was taken; {@link SnapshotResult.Read}. */
+    void read(long ticket, Bytes snapshot, int file, long offset, int length);
+
+    /** Deletes a snapshot that this node took. */
+    void release(Bytes snapshot);
+
+    /**
+     * Prepares to receive a snapshot, in place of any earlier one; {@link SnapshotResult.Begun}.
+     */
+    void begin(Manifest manifest);
+
+    /** Writes a received chunk, in order within each file; {@link SnapshotResult.Written}. */
+    void write(Bytes snapshot, int file, long offset, Bytes content);
+
+    /** Checks the received snapshot and opens it as a state; {@link SnapshotResult.Finished}. */
+    void finish(Bytes snapshot);
+
+    /**
+     * Makes the finished snapshot the live state, which a restart will open; {@link
+     * SnapshotResult.Installed}. The old state stays open until {@link #retire}.
+     */
+    void install(Bytes snapshot);
+
+    /** Closes and deletes the replaced state. */
+    void retire();
+
+    /** Deletes the received part of a snapshot. */
+    void drop();
+}

@@ -1,0 +1,391 @@
+package io.quorate.replica.snapshot;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.store.Store;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Receives and installs a snapshot. After an offer, it requests the missing chunks, a few at a time
+ * and each file in order. Then it has the snapshot checked and installs it. It never installs a
+ * snapshot that brings nothing new.
+ */
+public final class SnapshotReceiver {
+
+    /** The replica, as the receiver needs it. */
+    public interface Owner {
+
+        /** Sends a message, which may be lost. */
+        void send(NodeId to, SnapshotMessage message);
+
+        /**
+         * The index up to which this node has the committed entries for its state. A snapshot must
+         * bring more.
+         */
+        long commitIndex();
+
+        /** Whether this node accepts a member's state. */
+        boolean mayComeFrom(NodeId member);
+
+        /** Stops applying entries until {@link #installed}. */
+        void installing();
+
+        /** Continues with the new state. The old one is closed afterwards. */
+        void installed(Manifest manifest, Store store);
+
+        /** Reports an event. */
+        void event(SnapshotEvent event);
+    }
+
+    private enum Phase {
+        IDLE,
+        BEGINNING,
+        FETCHING,
+        FINISHING,
+        INSTALLING
+    }
+
+    /** A requested chunk. If it arrives before earlier ones, it waits here for its turn. */
+    private static final class PendingChunk {
+        final int file;
+        final long offset;
+        final int length;
+        long requestedNanos;
+        Optional<Bytes> content = Optional.empty();
+
+        PendingChunk(int file, long offset, int length, long requestedNanos) {
+            this.file = file;
+            this.offset = offset;
+            this.length = length;
+            this.requestedNanos = requestedNanos;
+        }
+    }
+
+    /**
+     * After this many silent periods without a chunk, this node gives up, even if the sender is
+     * alive.
+     */
+    private static final int STARVED_SILENCES = 10;
+
+    private final SnapshotPort snapshots;
+    private final Owner owner;
+    private final SnapshotLimits limits;
+
+    private Phase phase = Phase.IDLE;
+    private NodeId source;
+    private Manifest manifest;
+    private Bytes id;
+    private long beganNanos;
+    private long lastProgressNanos;
+    private long offeredNanos;
+    private long bytesReceived;
+    private int corruptFiles;
+
+    /** For each file, the bytes that are here, and the position up to which more were requested. */
+    private long[] received = {};
+
+    private long[] requested = {};
+    private final ArrayDeque<PendingChunk> window = new ArrayDeque<>();
+    private int writing;
+    private boolean mayHaveLeftovers = true;
+    private long commitAtStart = -1;
+    private OptionalLong waitsForSpaceUntil = OptionalLong.empty();
+
+    public SnapshotReceiver(SnapshotPort snapshots, Owner owner, SnapshotLimits limits) {
+        this.snapshots = snapshots;
+        this.owner = owner;
+        this.limits = limits;
+    }
+
+    /** A member offers a snapshot. */
+    public void receive(long nowNanos, NodeId from, SnapshotMessage.Offer offer) {
+        if (!owner.mayComeFrom(from)) return;
+        Bytes offered = offer.manifest().id();
+        if (phase != Phase.IDLE && offered.equals(id)) {
+            offeredNanos = nowNanos;
+            source = from;
+            owner.send(from, new SnapshotMessage.Busy(offered));
+        } else if (offer.manifest().applied().index() <= owner.commitIndex()) {
+            owner.send(from, ended(offered, SnapshotMessage.Outcome.HELD));
+        } else if (mustWait(nowNanos, offer.manifest())) {
+            owner.send(from, new SnapshotMessage.Busy(offered));
+        } else {
+            begin(nowNanos, from, offered, offer.manifest());
+        }
+    }
+
+    private boolean waitsForSpace(long nowNanos) {
+        return waitsForSpaceUntil.isPresent() && nowNanos < waitsForSpaceUntil.getAsLong();
+    }
+
+    private static SnapshotMessage ended(Bytes id, SnapshotMessage.Outcome outcome) {
+        return new SnapshotMessage.Ended(id, outcome);
+    }
+
+    /**
+     * Whether an offer has to wait for the current snapshot. An older one always does. Otherwise
+     * two slow senders, such as a deposed leader and its successor, would replace each other's
+     * snapshot for ever.
+     */
+    private boolean mustWait(long nowNanos, Manifest offered) {
+        if (phase == Phase.IDLE) return waitsForSpace(nowNanos);
+        boolean isOlder = offered.applied().index() < manifest.applied().index();
+        return isOlder || isBusy(nowNanos);
+    }
+
+    /**
+     * Whether the current sender keeps its place. Only a silent one gives way to another offer. A
+     * sender that repeats its offer is alive, but has other receivers and a limited rate.
+     */
+    private boolean isBusy(long nowNanos) {
+        return switch (phase) {
+            case IDLE -> false;
+            case FETCHING -> writing > 0 || silence(nowNanos) < limits.stallNanos();
+            case BEGINNING, FINISHING, INSTALLING -> true;
+        };
+    }
+
+    private long silence(long nowNanos) {
+        return nowNanos - Math.max(lastProgressNanos, offeredNanos);
+    }
+
+    /** Whether a sender is hopeless, because it is silent or sends only offers. */
+    private boolean isLost(long nowNanos) {
+        return silence(nowNanos) >= limits.silenceNanos()
+                || nowNanos - lastProgressNanos >= STARVED_SILENCES * limits.silenceNanos();
+    }
+
+    private void begin(long nowNanos, NodeId from, Bytes offered, Manifest of) {
+        phase = Phase.BEGINNING;
+        source = from;
+        id = offered;
+        manifest = of;
+        beganNanos = nowNanos;
+        lastProgressNanos = nowNanos;
+        offeredNanos = nowNanos;
+        bytesReceived = 0;
+        corruptFiles = 0;
+        window.clear();
+        writing = 0;
+        mayHaveLeftovers = false;
+        snapshots.begin(of);
+        owner.send(from, new SnapshotMessage.Busy(offered));
+    }
+
+    /** The disk is ready for chunks. */
+    public void begun(long nowNanos, SnapshotResult.Begun result) {
+        if (phase != Phase.BEGINNING || !result.snapshot().equals(id)) return;
+        phase = Phase.FETCHING;
+        lastProgressNanos = nowNanos;
+        received = result.received().stream().mapToLong(Long::longValue).toArray();
+        requested = received.clone();
+        long bytesHeld = Arrays.stream(received).sum();
+        owner.event(
+                new SnapshotEvent.ReceivingBegan(
+                        source, manifest.applied().index(), manifest.bytes(), bytesHeld));
+        requestMore(nowNanos);
+    }
+
+    /**
+     * Requests more chunks as far as the window allows. When everything is here, it starts the
+     * check.
+     */
+    private void requestMore(long nowNanos) {
+        List<SnapshotFile> files = manifest.files();
+        for (int file = 0; file < files.size(); file++) {
+            while (requested[file] < files.get(file).bytes()) {
+                if (window.size() + writing >= limits.windowChunks()) return;
+                long left = files.get(file).bytes() - requested[file];
+                int length = (int) Math.min(left, limits.chunkBytes());
+                var next = new PendingChunk(file, requested[file], length, nowNanos);
+                window.add(next);
+                requested[file] += length;
+                request(next);
+            }
+        }
+        if (!window.isEmpty() || writing > 0) return;
+        phase = Phase.FINISHING;
+        snapshots.finish(id);
+    }
+
+    private void request(PendingChunk chunk) {
+        owner.send(
+                source,
+                new SnapshotMessage.ChunkRequest(id, chunk.file, chunk.offset, chunk.length));
+    }
+
+    /** A chunk has arrived. Unrequested, repeated and corrupt chunks change nothing. */
+    public void receive(long nowNanos, SnapshotMessage.Chunk chunk) {
+        if (phase != Phase.FETCHING || !chunk.snapshot().equals(id) || !chunk.hasValidChecksum())
+            return;
+        for (PendingChunk waiting : window) {
+            if (waiting.file == chunk.file()
+                    && waiting.offset == chunk.offset()
+                    && waiting.length == chunk.content().size()
+                    && waiting.content.isEmpty()) {
+                waiting.content = Optional.of(chunk.content());
+                lastProgressNanos = nowNanos;
+                bytesReceived += waiting.length;
+            }
+        }
+        while (!window.isEmpty() && window.peek().content.isPresent()) {
+            PendingChunk first = window.poll();
+            writing++;
+            snapshots.write(id, first.file, first.offset, first.content.get());
+        }
+    }
+
+    /** A chunk was written. */
+    public void written(long nowNanos, SnapshotResult.Written result) {
+        if (phase != Phase.FETCHING || !result.snapshot().equals(id)) return;
+        writing--;
+        int file = result.file();
+        if (result.received() < received[file]) {
+            corruptFiles++;
+            String name = manifest.files().get(file).name();
+            owner.event(new SnapshotEvent.CorruptFile(source, name));
+            if (corruptFiles > limits.corruptFilesMax()) {
+                abort("its files arrived damaged");
+                return;
+            }
+            requested[file] = result.received();
+        }
+        received[file] = result.received();
+        requestMore(nowNanos);
+    }
+
+    /**
+     * The disk is full. The received part is deleted to free its space, and the sender is kept
+     * waiting. If it learned of a failure, it would take a new snapshot each time, which would not
+     * fit either.
+     */
+    public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
+        if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;
+        owner.event(new SnapshotEvent.NotInstalled(source, result.why()));
+        waitsForSpaceUntil = OptionalLong.of(nowNanos + limits.silenceNanos());
+        stop();
+        snapshots.drop();
+    }
+
+    /** The disk could not store the snapshot. */
+    public void failed(SnapshotResult.Failed result) {
+        if (phase != Phase.IDLE && result.snapshot().equals(id)) abort(result.why());
+    }
+
+    private void abort(String why) {
+        owner.send(source, ended(id, SnapshotMessage.Outcome.FAILED));
+        owner.event(new SnapshotEvent.NotInstalled(source, why));
+        stop();
+        snapshots.drop();
+    }
+
+    private void stop() {
+        phase = Phase.IDLE;
+        window.clear();
+        writing = 0;
+    }
+
+    /** Whether no snapshot is arriving. */
+    public boolean isIdle() {
+        return phase == Phase.IDLE;
+    }
+
+    /** The progress of the current snapshot. */
+    public Optional<SnapshotProgress> progress() {
+        if (phase == Phase.IDLE) return Optional.empty();
+        long here = phase == Phase.BEGINNING ? 0 : Arrays.stream(received).sum();
+        return Optional.of(new SnapshotProgress(source, manifest.bytes(), here));
+    }
+
+    /** The snapshot was checked. It is installed if it still brings something new. */
+    public void finished(SnapshotResult.Finished result) {
+        if (phase != Phase.FINISHING || !result.snapshot().equals(id)) return;
+        if (result.why().isPresent()) {
+            abort(result.why().get());
+        } else if (!owner.mayComeFrom(source)) {
+            abort("the sender's data is wrong");
+        } else if (!isNewer()) {
+            declineAsHeld();
+        } else {
+            phase = Phase.INSTALLING;
+            owner.installing();
+            snapshots.install(id);
+        }
+    }
+
+    private boolean isNewer() {
+        return manifest.applied().index() > owner.commitIndex();
+    }
+
+    private void declineAsHeld() {
+        owner.send(source, ended(id, SnapshotMessage.Outcome.HELD));
+        owner.event(
+                new SnapshotEvent.NotInstalled(
+                        source, "the log has brought this node as far in the meantime"));
+        stop();
+        snapshots.drop();
+    }
+
+    /** The snapshot is the live state, which a restart will find. */
+    public void installed(long nowNanos, SnapshotResult.Installed result) {
+        stop();
+        owner.installed(manifest, result.store());
+        owner.send(source, ended(id, SnapshotMessage.Outcome.HELD));
+        owner.event(
+                new SnapshotEvent.Installed(
+                        source, manifest.applied().index(), bytesReceived, nowNanos - beganNanos));
+        snapshots.retire();
+    }
+
+    /** Time has passed. Missing chunks are requested again, or the snapshot is aborted. */
+    public void tick(long nowNanos) {
+        switch (phase) {
+            case IDLE -> dropLeftovers();
+            case FETCHING -> {
+                if (!isNewer()) {
+                    declineAsHeld();
+                } else if (writing == 0 && isLost(nowNanos)) {
+                    owner.event(
+                            new SnapshotEvent.NotInstalled(
+                                    source, "the sender has stopped sending"));
+                    stop();
+                    mayHaveLeftovers = true;
+                    commitAtStart = owner.commitIndex();
+                } else {
+                    retryRequests(nowNanos);
+                }
+            }
+            case BEGINNING, FINISHING, INSTALLING -> {}
+        }
+    }
+
+    private void retryRequests(long nowNanos) {
+        for (PendingChunk waiting : window) {
+            boolean isLate = nowNanos - waiting.requestedNanos >= limits.requestNanos();
+            if (waiting.content.isPresent() || !isLate) continue;
+            waiting.requestedNanos = nowNanos;
+            request(waiting);
+        }
+    }
+
+    /**
+     * Deletes received parts from before a restart or from a lost sender, once the log grows
+     * without them. Until then they wait for the next offer.
+     */
+    private void dropLeftovers() {
+        if (commitAtStart < 0) commitAtStart = owner.commitIndex();
+        if (!hasStaleLeftovers()) return;
+        mayHaveLeftovers = false;
+        snapshots.drop();
+    }
+
+    /** Whether the next tick without a transfer has such parts to delete. */
+    public boolean hasStaleLeftovers() {
+        return mayHaveLeftovers && owner.commitIndex() != commitAtStart;
+    }
+}

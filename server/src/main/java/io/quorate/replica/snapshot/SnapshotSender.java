@@ -1,0 +1,373 @@
+package io.quorate.replica.snapshot;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.LogId;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Sends snapshots to members that lag too far for the log. When a member needs one, it takes a
+ * snapshot and offers it until the member responds. Then it sends the chunks that the member
+ * requests, at a bounded rate. One snapshot serves all members that need one, as long as the
+ * journal continues from its end.
+ */
+public final class SnapshotSender {
+
+    /** The replica, as the sender needs it. */
+    public interface Owner {
+
+        /** Sends a message, which may be lost. */
+        void send(NodeId to, SnapshotMessage message);
+
+        /**
+         * A member that needed a snapshot now holds everything up to an entry, or has got nothing.
+         */
+        void ended(NodeId to, Optional<LogId> base);
+
+        /**
+         * The last index that the journal has dropped. A snapshot that ends before it leaves a gap.
+         */
+        long releasedIndex();
+
+        /** The last index that the state has applied. A snapshot that is taken now includes it. */
+        long appliedIndex();
+
+        /** Reports an event. */
+        void event(SnapshotEvent event);
+    }
+
+    private static final class Transfer {
+        final long beganNanos;
+        final ArrayDeque<SnapshotMessage.ChunkRequest> requests = new ArrayDeque<>();
+        long lastContactNanos;
+        long offeredNanos;
+        long bytesSent;
+
+        Transfer(long nowNanos) {
+            beganNanos = nowNanos;
+            lastContactNanos = nowNanos;
+            offeredNanos = nowNanos;
+        }
+    }
+
+    private record ChunkRead(NodeId to, SnapshotMessage.ChunkRequest request) {}
+
+    private record Current(Bytes id, Manifest manifest) {}
+
+    private static final String CORRUPT = "this node's data is wrong";
+
+    private final SnapshotPort snapshots;
+    private final Owner owner;
+    private final SnapshotLimits limits;
+    private final ByteRateLimiter rate;
+    private final TreeMap<NodeId, Transfer> transfers = new TreeMap<>();
+    private final TreeSet<NodeId> denied = new TreeSet<>();
+    private final Map<Long, ChunkRead> chunkReads = new LinkedHashMap<>();
+
+    private Optional<Current> current = Optional.empty();
+    private boolean isTaking;
+
+    /** Whether the snapshot that is being taken must not be sent. */
+    private boolean isTakingCorrupt;
+
+    private long takenFromIndex;
+    private long lastUsedNanos;
+    private long lastTicket;
+    private long lastBytes;
+    private Optional<NodeId> lastServed = Optional.empty();
+
+    public SnapshotSender(
+            SnapshotPort snapshots, Owner owner, SnapshotLimits limits, ByteRateLimiter rate) {
+        this.snapshots = snapshots;
+        this.owner = owner;
+        this.limits = limits;
+        this.rate = rate;
+    }
+
+    /** A member needs a snapshot. If it is getting one already, that continues. */
+    public void begin(long nowNanos, NodeId to) {
+        begin(nowNanos, to, 0);
+    }
+
+    /** The same, for a snapshot that has to end after an entry that is applied here. */
+    public void begin(long nowNanos, NodeId to, long afterIndex) {
+        if (transfers.containsKey(to)) return;
+        if (transfers.isEmpty()) rate.begin(nowNanos);
+        var transfer = new Transfer(nowNanos);
+        transfers.put(to, transfer);
+        lastUsedNanos = nowNanos;
+        if (current.isPresent() && !isCurrentUsable(afterIndex)) release();
+        if (current.isPresent()) {
+            beginOffering(nowNanos, to, transfer, current.get().manifest());
+        } else if (!isTaking) {
+            take();
+        }
+    }
+
+    private void take() {
+        isTaking = true;
+        isTakingCorrupt = false;
+        takenFromIndex = owner.appliedIndex();
+        snapshots.take();
+    }
+
+    /**
+     * A member needs a snapshot, but this node's state must not be sent. The next tick reports
+     * that, and the member may ask again.
+     */
+    public void deny(NodeId to) {
+        denied.add(to);
+    }
+
+    private boolean isCurrentUsable(long afterIndex) {
+        long index = current.get().manifest().applied().index();
+        return index >= owner.releasedIndex() && index > afterIndex;
+    }
+
+    /** Sends nothing more, because this node's state must not be sent. */
+    public void stop() {
+        isTakingCorrupt = isTaking;
+        release();
+        endAll(CORRUPT);
+    }
+
+    /** Sends nothing more to some members. */
+    public void stop(Predicate<NodeId> shouldStop, String why) {
+        for (NodeId to : List.copyOf(transfers.keySet())) {
+            if (shouldStop.test(to)) end(to, why);
+        }
+    }
+
+    private void release() {
+        current.ifPresent(gone -> snapshots.release(gone.id()));
+        current = Optional.empty();
+    }
+
+    /** A snapshot was taken, or could not be. */
+    public void taken(long nowNanos, Optional<Manifest> manifest) {
+        isTaking = false;
+        if (isTakingCorrupt) {
+            manifest.ifPresent(corrupt -> snapshots.release(corrupt.id()));
+            isTakingCorrupt = false;
+            if (!transfers.isEmpty()) take();
+            return;
+        }
+        if (manifest.isEmpty()) {
+            owner.event(new SnapshotEvent.NotTaken());
+            endAll("this node could not take a snapshot");
+            return;
+        }
+        Manifest of = manifest.get();
+        current = Optional.of(new Current(of.id(), of));
+        lastBytes = of.bytes();
+        owner.event(new SnapshotEvent.Taken(of.applied().index(), of.bytes(), of.files().size()));
+        transfers.forEach((to, transfer) -> beginOffering(nowNanos, to, transfer, of));
+    }
+
+    private void beginOffering(long nowNanos, NodeId to, Transfer transfer, Manifest manifest) {
+        transfer.lastContactNanos = nowNanos;
+        offer(nowNanos, to, transfer, manifest);
+        long index = manifest.applied().index();
+        owner.event(new SnapshotEvent.SendingBegan(to, index, manifest.bytes()));
+    }
+
+    private void offer(long nowNanos, NodeId to, Transfer transfer, Manifest manifest) {
+        transfer.offeredNanos = nowNanos;
+        owner.send(to, new SnapshotMessage.Offer(manifest));
+    }
+
+    /** A receiver has reported that it is busy. */
+    public void receive(long nowNanos, NodeId from, SnapshotMessage.Busy busy) {
+        Transfer transfer = transfers.get(from);
+        if (transfer != null) transfer.lastContactNanos = nowNanos;
+    }
+
+    /** A receiver requests a chunk. */
+    public void receive(long nowNanos, NodeId from, SnapshotMessage.ChunkRequest request) {
+        Transfer transfer = transfers.get(from);
+        if (transfer == null || !isServed(request)) return;
+        transfer.lastContactNanos = nowNanos;
+        // The receiver repeats its request, because the chunk is still waiting for its turn.
+        if (transfer.requests.contains(request)) return;
+        if (transfer.requests.size() >= 2 * limits.windowChunks()) transfer.requests.poll();
+        transfer.requests.add(request);
+        serve();
+    }
+
+    private boolean isServed(SnapshotMessage.ChunkRequest request) {
+        if (current.isEmpty() || !current.get().id().equals(request.snapshot())) return false;
+        List<SnapshotFile> files = current.get().manifest().files();
+        return request.file() >= 0
+                && request.file() < files.size()
+                && request.length() > 0
+                && request.length() <= limits.chunkBytes()
+                && request.offset() >= 0
+                && request.offset() <= files.get(request.file()).bytes() - request.length();
+    }
+
+    /** A receiver has finished, with or without success. */
+    public void receive(long nowNanos, NodeId from, SnapshotMessage.Ended ended) {
+        boolean isCurrent = current.isPresent() && current.get().id().equals(ended.snapshot());
+        if (!isCurrent || !transfers.containsKey(from)) return;
+        LogId base = current.get().manifest().applied();
+        Transfer transfer = transfers.remove(from);
+        lastUsedNanos = nowNanos;
+        switch (ended.outcome()) {
+            case HELD -> {
+                long nanos = nowNanos - transfer.beganNanos;
+                owner.event(new SnapshotEvent.Sent(from, base.index(), transfer.bytesSent, nanos));
+                owner.ended(from, Optional.of(base));
+            }
+            case FAILED -> {
+                owner.event(new SnapshotEvent.NotSent(from, "it could not install the snapshot"));
+                owner.ended(from, Optional.empty());
+                // This node's copy may be corrupt, so the next receiver gets a new one.
+                if (transfers.isEmpty()) release();
+            }
+        }
+    }
+
+    /** Sends a chunk that was read. If the snapshot cannot be read, it is not used any more. */
+    public void read(SnapshotResult.Read result) {
+        ChunkRead chunkRead = chunkReads.remove(result.ticket());
+        if (chunkRead == null || current.isEmpty()) return;
+        SnapshotMessage.ChunkRequest request = chunkRead.request();
+        if (!current.get().id().equals(request.snapshot())) return;
+        if (result.content().isEmpty()) {
+            release();
+            endAll("this node cannot read the snapshot");
+            return;
+        }
+        Transfer transfer = transfers.get(chunkRead.to());
+        if (transfer == null) return;
+        transfer.bytesSent += request.length();
+        owner.send(
+                chunkRead.to(),
+                SnapshotMessage.Chunk.of(
+                        request.snapshot(),
+                        request.file(),
+                        request.offset(),
+                        result.content().get()));
+        serve();
+    }
+
+    private void endAll(String why) {
+        List<NodeId> all = new ArrayList<>(transfers.keySet());
+        for (NodeId to : all) end(to, why);
+    }
+
+    private void end(NodeId to, String why) {
+        Transfer ended = transfers.remove(to);
+        if (ended != null) lastUsedNanos = Math.max(lastUsedNanos, ended.lastContactNanos);
+        owner.event(new SnapshotEvent.NotSent(to, why));
+        owner.ended(to, Optional.empty());
+    }
+
+    /** Reads requested chunks from the disk, for one receiver after the other. */
+    private void serve() {
+        while (!rate.isExhausted() && chunkReads.size() < limits.windowChunks()) {
+            Optional<NodeId> next = nextRequester();
+            if (next.isEmpty()) return;
+            lastServed = next;
+            SnapshotMessage.ChunkRequest request = transfers.get(next.get()).requests.remove();
+            rate.spend(request.length());
+            chunkReads.put(++lastTicket, new ChunkRead(next.get(), request));
+            snapshots.read(
+                    lastTicket,
+                    request.snapshot(),
+                    request.file(),
+                    request.offset(),
+                    request.length());
+        }
+    }
+
+    /**
+     * The next receiver with a request after the one that was served last. If the rate allows only
+     * one chunk at a time, a busy receiver must not keep the others waiting.
+     */
+    private Optional<NodeId> nextRequester() {
+        Optional<NodeId> first = Optional.empty();
+        for (Map.Entry<NodeId, Transfer> receiver : transfers.entrySet()) {
+            if (receiver.getValue().requests.isEmpty()) continue;
+            NodeId requester = receiver.getKey();
+            if (lastServed.isEmpty() || requester.compareTo(lastServed.get()) > 0) {
+                return Optional.of(requester);
+            }
+            if (first.isEmpty()) first = Optional.of(requester);
+        }
+        return first;
+    }
+
+    /**
+     * Time has passed. Sends what the rate allows, and repeats offers to silent receivers or gives
+     * up on them.
+     */
+    public void tick(long nowNanos) {
+        while (!denied.isEmpty()) end(denied.pollFirst(), CORRUPT);
+        if (transfers.isEmpty()) {
+            boolean isOld = nowNanos - lastUsedNanos >= limits.retentionNanos();
+            if (current.isPresent() && isOld) release();
+            return;
+        }
+        rate.refill(nowNanos);
+        serve();
+        if (current.isEmpty()) return;
+        List<NodeId> silent = new ArrayList<>();
+        transfers.forEach(
+                (to, transfer) -> {
+                    long quiet = nowNanos - transfer.lastContactNanos;
+                    long unoffered = nowNanos - transfer.offeredNanos;
+                    if (quiet >= limits.silenceNanos()) {
+                        silent.add(to);
+                    } else if (Math.min(quiet, unoffered) >= limits.offerNanos()) {
+                        offer(nowNanos, to, transfer, current.get().manifest());
+                    }
+                });
+        for (NodeId to : silent) end(to, "it does not answer");
+    }
+
+    /** Whether no member gets a snapshot or waits for one. */
+    public boolean isIdle() {
+        return transfers.isEmpty() && denied.isEmpty();
+    }
+
+    /** Sets the alarm to the time at which an unused snapshot is released. */
+    public void armRelease(Alarm alarm) {
+        if (current.isPresent()) alarm.at(lastUsedNanos + limits.retentionNanos());
+    }
+
+    /** The progress of all receivers. */
+    public List<SnapshotProgress> progress() {
+        if (transfers.isEmpty()) return List.of();
+        long bytes = current.map(now -> now.manifest().bytes()).orElse(0L);
+        List<SnapshotProgress> all = new ArrayList<>(transfers.size());
+        transfers.forEach(
+                (to, transfer) -> all.add(new SnapshotProgress(to, bytes, transfer.bytesSent)));
+        return all;
+    }
+
+    /**
+     * The journal must keep everything after this index, so that receivers can continue from the
+     * snapshot; the highest possible value if there is none. This also holds while the snapshot is
+     * being taken, and as long as it is kept, because a receiver that restarts comes back for it.
+     */
+    public long neededIndex() {
+        if (isTaking) return takenFromIndex;
+        return current.map(now -> now.manifest().applied().index()).orElse(Long.MAX_VALUE);
+    }
+
+    /** The size of the last snapshot, in bytes. */
+    public long lastBytes() {
+        return lastBytes;
+    }
+}

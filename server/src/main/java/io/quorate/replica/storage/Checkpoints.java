@@ -1,0 +1,129 @@
+package io.quorate.replica.storage;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.store.Store;
+import io.quorate.replica.journal.Disk;
+import io.quorate.replica.journal.DiskFile;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotFile;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The snapshots that this node has taken, each in its own directory until it was released as often
+ * as it was taken. Two with the same content have the same name. They do not outlive the process.
+ * After a restart, members get a newer one.
+ */
+final class Checkpoints {
+
+    private record Checkpoint(
+            String directory, Manifest manifest, List<KeyspaceLocation> locations, int references) {
+
+        Checkpoint withReferences(int count) {
+            return new Checkpoint(directory, manifest, locations, count);
+        }
+    }
+
+    private final StateDisk disk;
+    private final StoreFactory stores;
+    private final StateKind kind;
+    private final Map<Bytes, Checkpoint> taken = new TreeMap<>();
+    private long lastNumber;
+
+    Checkpoints(StateDisk disk, StoreFactory stores, StateKind kind) {
+        this.disk = disk;
+        this.stores = stores;
+        this.kind = kind;
+    }
+
+    /**
+     * Takes a snapshot. The manifest is read from the copy itself, so that it matches.
+     *
+     * @return empty if there is no space, or nothing was applied yet
+     */
+    Optional<Manifest> take(Store live) throws IOException {
+        String name = StateNames.checkpoint(++lastNumber);
+        try {
+            return take(live, name);
+        } catch (IOException unreadable) {
+            disk.deleteDirectory(name);
+            throw unreadable;
+        }
+    }
+
+    private Optional<Manifest> take(Store live, String name) throws IOException {
+        if (!stores.checkpoint(live, name)) {
+            disk.deleteDirectory(name);
+            return Optional.empty();
+        }
+        List<SnapshotFile> files = files(disk.directory(name));
+        StateKind.Summary state;
+        try (Store copy = stores.openReadOnly(name)) {
+            state = kind.summary(copy);
+        }
+        if (state.applied().index() == 0) {
+            disk.deleteDirectory(name);
+            return Optional.empty();
+        }
+        var manifest = new Manifest(state.applied(), state.revision(), files);
+        Bytes id = manifest.id();
+        Checkpoint same = taken.get(id);
+        if (same != null) disk.deleteDirectory(name);
+        taken.put(
+                id,
+                same == null
+                        ? new Checkpoint(name, manifest, state.locations(), 1)
+                        : same.withReferences(same.references() + 1));
+        return Optional.of(manifest);
+    }
+
+    List<KeyspaceLocation> locationsIn(Bytes snapshot) {
+        return taken.get(snapshot).locations();
+    }
+
+    private static List<SnapshotFile> files(Disk directory) throws IOException {
+        List<Disk.Name> names = directory.list().stream().filter(Disk.Name::isFile).toList();
+        if (names.size() > Manifest.FILES_MAX) {
+            throw new IOException(
+                    "the store has "
+                            + names.size()
+                            + " files, and a snapshot at most "
+                            + Manifest.FILES_MAX);
+        }
+        List<SnapshotFile> files = new ArrayList<>();
+        for (Disk.Name name : names) {
+            try (DiskFile file = directory.open(name.name())) {
+                files.add(new SnapshotFile(name.name(), file.size(), FileContent.hash(file)));
+            }
+        }
+        return files;
+    }
+
+    /** Reads a part of a file; empty if it does not exist. */
+    Optional<Bytes> read(Bytes snapshot, int file, long offset, int length) throws IOException {
+        Checkpoint checkpoint = taken.get(snapshot);
+        if (checkpoint == null || file < 0 || file >= checkpoint.manifest().files().size()) {
+            return Optional.empty();
+        }
+        String name = checkpoint.manifest().files().get(file).name();
+        ByteBuffer content = ByteBuffer.allocate(length);
+        try (DiskFile from = disk.directory(checkpoint.directory()).open(name)) {
+            if (from.read(offset, content) < length) return Optional.empty();
+        }
+        return Optional.of(Bytes.wrap(content.array()));
+    }
+
+    void release(Bytes snapshot) throws IOException {
+        Checkpoint checkpoint = taken.remove(snapshot);
+        if (checkpoint == null) return;
+        if (checkpoint.references() == 1) disk.deleteDirectory(checkpoint.directory());
+        else taken.put(snapshot, checkpoint.withReferences(checkpoint.references() - 1));
+    }
+}

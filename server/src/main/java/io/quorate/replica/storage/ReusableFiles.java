@@ -1,0 +1,71 @@
+package io.quorate.replica.storage;
+
+import io.quorate.core.Bytes;
+import io.quorate.replica.journal.Disk;
+import io.quorate.replica.journal.DiskFile;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotFile;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds files of an incoming snapshot that the live state already has. Two states of one group
+ * share most files, but under other names. So every file whose size matches a missing one is read
+ * and hashed.
+ */
+final class ReusableFiles {
+
+    /** The name of a file that is being read. A restart deletes it. */
+    private static final String UNREAD = "unread";
+
+    private final Disk incoming;
+    private final List<SnapshotFile> missing = new ArrayList<>();
+
+    /** Finds the files that a directory lacks. */
+    ReusableFiles(Disk incoming, Manifest manifest) throws IOException {
+        this.incoming = incoming;
+        Set<String> present = new TreeSet<>(incoming.list().stream().map(Disk.Name::name).toList());
+        if (present.contains(UNREAD)) incoming.delete(UNREAD);
+        for (SnapshotFile file : manifest.files()) {
+            if (file.bytes() > 0 && !present.contains(IncomingSnapshot.name(file)))
+                missing.add(file);
+        }
+    }
+
+    /** Searches the files of another directory that are never written to again. */
+    void findIn(StateDisk disk, String live, String directory, StoreFactory stores)
+            throws IOException {
+        for (Disk.Name found : disk.directory(live).list()) {
+            if (missing.isEmpty()) return;
+            // The database may delete the file at any time, so it gets a hard link before
+            // anything is checked.
+            boolean isLinked =
+                    found.isFile()
+                            && stores.isImmutable(found.name())
+                            && disk.hardLink(live, found.name(), directory, UNREAD);
+            if (isLinked && !recognise(UNREAD)) incoming.delete(UNREAD);
+        }
+    }
+
+    /** Names a file by its hash if the snapshot needs it. */
+    private boolean recognise(String name) throws IOException {
+        Optional<SnapshotFile> wanted;
+        try (DiskFile file = incoming.open(name)) {
+            long bytes = file.size();
+            if (missing.stream().noneMatch(candidate -> candidate.bytes() == bytes)) return false;
+            Bytes hash = FileContent.hash(file);
+            wanted =
+                    missing.stream().filter(candidate -> candidate.hash().equals(hash)).findFirst();
+            if (wanted.isEmpty()) return false;
+            file.sync();
+        }
+        incoming.rename(name, IncomingSnapshot.name(wanted.get()));
+        missing.removeIf(candidate -> candidate.hash().equals(wanted.get().hash()));
+        return true;
+    }
+}

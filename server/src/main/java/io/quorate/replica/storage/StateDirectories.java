@@ -1,0 +1,286 @@
+package io.quorate.replica.storage;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.state.digest.DigestCoverage;
+import io.quorate.core.store.Store;
+import io.quorate.replica.journal.Disk;
+import io.quorate.replica.journal.DiskFullException;
+import io.quorate.replica.snapshot.Manifest;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A group's state directories on disk: the live state, the checkpoints that are being sent, and the
+ * incoming one. Owned by one thread. Other threads use the stores that it returns as {@link Store}
+ * says.
+ *
+ * <p>A state is live once its marker file is durable, which is written after everything else. If
+ * several have markers, the highest number is the live one. So an install is atomic, and a power
+ * cut leaves either the old state or the new one, complete.
+ */
+public final class StateDirectories implements AutoCloseable {
+
+    private final StateDisk disk;
+    private final StoreFactory stores;
+    private final StateKind kind;
+    private final Checkpoints checkpoints;
+    private final long initialSnapshotIndex;
+
+    private long liveNumber;
+    private Store live;
+    private Optional<IncomingSnapshot> incoming = Optional.empty();
+    private Optional<Store> finished = Optional.empty();
+    private Optional<Store> replaced = Optional.empty();
+
+    private StateDirectories(
+            StateDisk disk, StoreFactory stores, StateKind kind, long liveNumber, Store live)
+            throws IOException {
+        this.disk = disk;
+        this.stores = stores;
+        this.kind = kind;
+        this.checkpoints = new Checkpoints(disk, stores, kind);
+        this.liveNumber = liveNumber;
+        this.live = live;
+        this.initialSnapshotIndex =
+                InstallMarker.read(disk.directory(StateNames.state(liveNumber)));
+    }
+
+    /**
+     * Opens the live state, or begins one if there is none, and deletes what a restart does not
+     * need. Parts of an incoming snapshot stay. {@link #begin} checks which are still useful.
+     */
+    public static StateDirectories open(StateDisk disk, StoreFactory stores) throws IOException {
+        return open(disk, stores, StateKind.KEY_VALUE);
+    }
+
+    /** The same for any kind of state. */
+    public static StateDirectories open(StateDisk disk, StoreFactory stores, StateKind kind)
+            throws IOException {
+        long highest = 0;
+        for (Disk.Name name : disk.root().list()) {
+            OptionalLong mark = StateNames.markNumber(name.name());
+            if (mark.isPresent()) highest = Math.max(highest, mark.getAsLong());
+        }
+        boolean isNew = highest == 0;
+        long number = isNew ? 1 : highest;
+        if (isNew) deleteUninitialized(disk, stores, StateNames.state(number));
+        disk.directory(StateNames.state(number));
+        Store live = stores.open(StateNames.state(number));
+        try {
+            if (!DigestCoverage.computeIfMissing(live)) {
+                throw new IOException("the store cannot take its digest: is the disk full?");
+            }
+            IncomingSnapshot.removeHashNames(disk.directory(StateNames.state(number)));
+            var directories = new StateDirectories(disk, stores, kind, number, live);
+            // A process that ended before its fsync may have left the marker only in the page
+            // cache.
+            if (isNew) directories.mark(number);
+            else disk.root().syncDirectory();
+            for (Disk.Name name : disk.root().list()) directories.deleteIfOld(name);
+            disk.root().syncDirectory();
+            return directories;
+        } catch (IOException refused) {
+            live.close();
+            throw refused;
+        }
+    }
+
+    /**
+     * Deletes what an interrupted first start may have left of a database. If there is no table, it
+     * has never held a row, and some of its other files may be missing.
+     */
+    private static void deleteUninitialized(StateDisk disk, StoreFactory stores, String directory)
+            throws IOException {
+        List<Disk.Name> files = disk.directory(directory).list();
+        boolean hasRows = files.stream().anyMatch(file -> stores.isImmutable(file.name()));
+        if (!files.isEmpty() && !hasRows) disk.deleteDirectory(directory);
+    }
+
+    private void deleteIfOld(Disk.Name name) throws IOException {
+        OptionalLong state = StateNames.stateNumber(name.name());
+        OptionalLong mark = StateNames.markNumber(name.name());
+        boolean isOldState = state.isPresent() && state.getAsLong() < liveNumber;
+        if (isOldState || StateNames.isCheckpoint(name.name())) disk.deleteDirectory(name.name());
+        if (mark.isPresent() && mark.getAsLong() < liveNumber) disk.root().delete(name.name());
+    }
+
+    private void mark(long number) throws IOException {
+        disk.root().create(StateNames.mark(number), 0).close();
+        disk.root().syncDirectory();
+    }
+
+    /** The live state. */
+    public Store live() {
+        return live;
+    }
+
+    /**
+     * The index at which the state that was live at opening was installed from a snapshot; 0 if it
+     * began here. Any thread may ask.
+     */
+    public long initialSnapshotIndex() {
+        return initialSnapshotIndex;
+    }
+
+    /**
+     * Makes the live state durable.
+     *
+     * @return false if there is no space for it
+     */
+    public boolean flush() {
+        return live.flush();
+    }
+
+    /** The last entry that the live state has durably applied, read back from it. */
+    public LogId durableApplied() {
+        return kind.durableApplied(live);
+    }
+
+    /**
+     * Takes a snapshot of the live state.
+     *
+     * @return empty if there is no space, or nothing was applied yet
+     */
+    public Optional<Manifest> takeSnapshot() throws IOException {
+        return checkpoints.take(live);
+    }
+
+    /** Reads a part of a file of a snapshot that was taken here; empty if it does not exist. */
+    public Optional<Bytes> read(Bytes snapshot, int file, long offset, int length)
+            throws IOException {
+        return checkpoints.read(snapshot, file, offset, length);
+    }
+
+    /** The keyspace locations that a snapshot names, which was taken here and is not released. */
+    public List<KeyspaceLocation> locationsIn(Manifest snapshot) {
+        return checkpoints.locationsIn(snapshot.id());
+    }
+
+    /** Releases a snapshot that was taken here. */
+    public void release(Bytes snapshot) throws IOException {
+        checkpoints.release(snapshot);
+    }
+
+    /**
+     * Prepares to receive a snapshot. Parts that the disk already has, from before a restart or in
+     * the live state, count as received.
+     *
+     * @return for each file, the bytes that are here
+     */
+    public List<Long> begin(Manifest manifest) throws IOException {
+        closeIncoming();
+        Disk pending = disk.directory(incomingName());
+        var reusable = new ReusableFiles(pending, manifest);
+        reusable.findIn(disk, StateNames.state(liveNumber), incomingName(), stores);
+        var begun = new IncomingSnapshot(pending, manifest);
+        incoming = Optional.of(begun);
+        List<Long> received = begun.received();
+        long missing = manifest.bytes() - received.stream().mapToLong(Long::longValue).sum();
+        if (missing > disk.freeBytes()) {
+            throw new DiskFullException(
+                    "no room for " + missing + " bytes, only for " + disk.freeBytes(), null);
+        }
+        return received;
+    }
+
+    private String incomingName() {
+        return StateNames.state(liveNumber + 1);
+    }
+
+    /**
+     * Writes a chunk.
+     *
+     * @return the bytes of the file that are here now; 0 if it was complete but corrupt
+     */
+    public long write(Bytes snapshot, int file, long offset, Bytes content) throws IOException {
+        return pending(snapshot).write(file, offset, content);
+    }
+
+    private IncomingSnapshot pending(Bytes snapshot) {
+        InvariantViolation.require(
+                incoming.isPresent() && incoming.get().id().equals(snapshot),
+                "snapshot %s does not come here",
+                snapshot);
+        return incoming.get();
+    }
+
+    /**
+     * Checks the received snapshot, makes it durable, and opens it.
+     *
+     * @return what is wrong, if anything; the snapshot is then deleted
+     */
+    public Optional<String> finish(Bytes snapshot) throws IOException {
+        IncomingSnapshot all = pending(snapshot);
+        if (!all.isComplete()) return Optional.of("some of its files are missing");
+        all.close();
+        all.assemble(disk, stores, incomingName());
+        Store store = stores.open(incomingName());
+        finished = Optional.of(store);
+        Optional<String> why = whyCorrupt(store, all.manifest());
+        if (why.isPresent()) drop();
+        else InstallMarker.write(disk.directory(incomingName()), all.manifest().applied().index());
+        return why;
+    }
+
+    private Optional<String> whyCorrupt(Store store, Manifest manifest) {
+        Optional<String> corruption = stores.whyCorrupt(store);
+        if (corruption.isPresent()) return corruption;
+        return kind.whyCorrupt(store, manifest);
+    }
+
+    /** Durably makes the finished snapshot the live state. The old state is still open. */
+    public Store install(Bytes snapshot) throws IOException {
+        pending(snapshot);
+        InvariantViolation.require(finished.isPresent(), "%s is not finished", snapshot);
+        InvariantViolation.require(replaced.isEmpty(), "the state before is not retired");
+        Store store = finished.get();
+        disk.directory(incomingName()).syncDirectory();
+        mark(liveNumber + 1);
+        replaced = Optional.of(live);
+        live = store;
+        liveNumber++;
+        incoming = Optional.empty();
+        finished = Optional.empty();
+        return store;
+    }
+
+    /** Closes and deletes the state that was replaced. */
+    public void retire() throws IOException {
+        if (replaced.isEmpty()) return;
+        replaced.get().close();
+        replaced = Optional.empty();
+        IncomingSnapshot.removeHashNames(disk.directory(StateNames.state(liveNumber)));
+        disk.deleteDirectory(StateNames.state(liveNumber - 1));
+        disk.root().delete(StateNames.mark(liveNumber - 1));
+        disk.root().syncDirectory();
+    }
+
+    /** Deletes the received parts of a snapshot. */
+    public void drop() throws IOException {
+        closeIncoming();
+        disk.deleteDirectory(incomingName());
+        disk.root().syncDirectory();
+    }
+
+    private void closeIncoming() throws IOException {
+        if (incoming.isPresent()) incoming.get().close();
+        incoming = Optional.empty();
+        finished.ifPresent(Store::close);
+        finished = Optional.empty();
+    }
+
+    /** Closes everything without a flush. */
+    @Override
+    public void close() throws IOException {
+        closeIncoming();
+        replaced.ifPresent(Store::close);
+        replaced = Optional.empty();
+        live.close();
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.replica.storage;
+
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.digest.DigestCoverage;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.core.store.Store;
+import io.quorate.replica.dynamo.RingStore;
+import io.quorate.replica.snapshot.Manifest;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The kind of state in a store, as far as snapshots must read and verify it. */
+public enum StateKind {
+    /** The state of a consensus group. */
+    KEY_VALUE {
+        @Override
+        LogId durableApplied(Store store) {
+            return KeyValueMachine.durableApplied(store);
+        }
+
+        @Override
+        Summary summary(Store store) {
+            var state = new KeyValueMachine(store, 0);
+            return new Summary(state.applied(), state.revision(), state.directory().locations());
+        }
+
+        @Override
+        Optional<String> whyCorrupt(Store store, Manifest manifest) {
+            if (!DigestCoverage.computeIfMissing(store))
+                return Optional.of("this node could not store its digest");
+            var state = new KeyValueMachine(store, 0);
+            boolean matches =
+                    state.applied().equals(manifest.applied())
+                            && state.revision() == manifest.revision();
+            if (!matches) {
+                return Optional.of(
+                        "it contains entries up to "
+                                + state.applied()
+                                + ", not "
+                                + manifest.applied());
+            }
+            try (DigestScan scan = state.view().scan()) {
+                while (scan.readMore(Long.MAX_VALUE)) {}
+                return scan.digest().equals(state.digest())
+                        ? Optional.empty()
+                        : Optional.of(
+                                "its rows have the digest "
+                                        + scan.digest()
+                                        + ", not "
+                                        + state.digest());
+            }
+        }
+    },
+
+    /** One member's rows of a ring. They have checksums of their own. */
+    RING {
+        @Override
+        LogId durableApplied(Store store) {
+            return RingStore.durable(store);
+        }
+
+        // A ring without entries belongs in a backup too, and a manifest has to name one.
+        @Override
+        Summary summary(Store store) {
+            return new Summary(
+                    new LogId(1, Math.max(1, RingStore.applied(store).index())), 0, List.of());
+        }
+
+        @Override
+        Optional<String> whyCorrupt(Store store, Manifest manifest) {
+            boolean matches = summary(store).applied().equals(manifest.applied());
+            return matches ? Optional.empty() : Optional.of("it is not the ring that it should be");
+        }
+    };
+
+    /** A snapshot's metadata, read from its rows. */
+    record Summary(LogId applied, long revision, List<KeyspaceLocation> locations) {}
+
+    abstract LogId durableApplied(Store store);
+
+    abstract Summary summary(Store store);
+
+    /** What is wrong with the rows of a received snapshot; empty if nothing is. */
+    abstract Optional<String> whyCorrupt(Store store, Manifest manifest);
+}

@@ -1,0 +1,217 @@
+package io.quorate.replica.storage;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.digest.DigestScan;
+import io.quorate.replica.api.Flusher;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.digest.ScrubReads;
+import io.quorate.replica.history.HistoryReads;
+import io.quorate.replica.history.PurgePageRequest;
+import io.quorate.replica.journal.DiskFullException;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.SnapshotPort;
+import io.quorate.replica.snapshot.SnapshotResult;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A replica's disk work on its state (flushes, snapshots, scrubs, history reads), split into tasks
+ * that run one after the other, off the loop. A thread runs them on a real node, an actor in the
+ * simulator, and the test itself in unit tests. Because of this order, a flush never meets a store
+ * that is being closed.
+ *
+ * <p>If a snapshot from another member cannot be installed, the replica gets a result that says so.
+ * If work on this node's own state fails, the task throws, and its runner must handle the failure.
+ */
+public final class StateWorker implements SnapshotPort, Flusher, ScrubReads, HistoryReads {
+
+    /** What a task waits for. The simulator derives its duration from this. */
+    public enum Cost {
+        /** An fsync. */
+        FORCE,
+        /** The read or write of a block. */
+        BLOCK,
+        /** Only the tasks before it. */
+        NONE
+    }
+
+    /** One unit of disk work. */
+    public interface Task {
+        /** Does the work. If it throws, this node stops. */
+        void run() throws IOException;
+    }
+
+    /** Runs the tasks. */
+    public interface TaskRunner {
+
+        /** Queues a task, which runs after all earlier ones. */
+        void post(Cost cost, Task task);
+
+        /** A flush found no space on the disk. The journal grows until a flush succeeds. */
+        void noSpaceToFlush();
+
+        /** A snapshot could not be taken or read. The node goes on. */
+        void snapshotFailed(IOException why);
+    }
+
+    private final StateDirectories directories;
+    private final TaskRunner runner;
+    private final Consumer<ReplicaInput> inputs;
+
+    /**
+     * Creates a worker for state directories, which only the given runner may use from then on.
+     *
+     * @param inputs where the results go
+     */
+    public StateWorker(
+            StateDirectories directories, TaskRunner runner, Consumer<ReplicaInput> inputs) {
+        this.directories = directories;
+        this.runner = runner;
+        this.inputs = inputs;
+    }
+
+    private void respond(SnapshotResult response) {
+        inputs.accept(new ReplicaInput.FromSnapshotStore(response));
+    }
+
+    /**
+     * Works on an incoming snapshot. If that fails, the snapshot is not installed, and the state
+     * stays as it is.
+     */
+    private void postIncoming(Bytes snapshot, Cost cost, Task task) {
+        runner.post(
+                cost,
+                () -> {
+                    try {
+                        task.run();
+                    } catch (DiskFullException full) {
+                        respond(new SnapshotResult.NoSpace(snapshot, full.toString()));
+                    } catch (IOException refused) {
+                        respond(new SnapshotResult.Failed(snapshot, refused.toString()));
+                    }
+                });
+    }
+
+    @Override
+    public void flushUpTo(long index) {
+        runner.post(
+                Cost.FORCE,
+                () -> {
+                    boolean isDurable = directories.durableApplied().index() >= index;
+                    if (!isDurable && !directories.flush()) runner.noSpaceToFlush();
+                    inputs.accept(new ReplicaInput.Flushed(directories.durableApplied()));
+                });
+    }
+
+    @Override
+    public void scrub(DigestScan scan, long bytes) {
+        runner.post(
+                Cost.BLOCK,
+                () -> inputs.accept(new ReplicaInput.Scrubbed(scan, read(scan, bytes))));
+    }
+
+    private static Progress read(DigestScan scan, long bytes) {
+        try {
+            return scan.readMore(bytes) ? Progress.MORE : Progress.OVER;
+        } catch (IllegalStateException closed) {
+            return Progress.CLOSED;
+        }
+    }
+
+    @Override
+    public void read(PurgePageRequest work) {
+        runner.post(Cost.BLOCK, () -> inputs.accept(new ReplicaInput.HistoryRead(work.read())));
+    }
+
+    @Override
+    public long initialSnapshotIndex() {
+        return directories.initialSnapshotIndex();
+    }
+
+    @Override
+    public void take() {
+        runner.post(
+                Cost.FORCE,
+                () -> {
+                    Optional<Manifest> taken;
+                    try {
+                        taken = directories.takeSnapshot();
+                    } catch (IOException failed) {
+                        runner.snapshotFailed(failed);
+                        taken = Optional.empty();
+                    }
+                    respond(new SnapshotResult.Taken(taken));
+                });
+    }
+
+    @Override
+    public void read(long ticket, Bytes snapshot, int file, long offset, int length) {
+        runner.post(
+                Cost.BLOCK,
+                () -> {
+                    Optional<Bytes> content;
+                    try {
+                        content = directories.read(snapshot, file, offset, length);
+                    } catch (IOException failed) {
+                        runner.snapshotFailed(failed);
+                        content = Optional.empty();
+                    }
+                    respond(new SnapshotResult.Read(ticket, content));
+                });
+    }
+
+    @Override
+    public void release(Bytes snapshot) {
+        runner.post(Cost.NONE, () -> directories.release(snapshot));
+    }
+
+    @Override
+    public void begin(Manifest manifest) {
+        Bytes id = manifest.id();
+        postIncoming(
+                id,
+                Cost.BLOCK,
+                () -> respond(new SnapshotResult.Begun(id, directories.begin(manifest))));
+    }
+
+    @Override
+    public void write(Bytes snapshot, int file, long offset, Bytes content) {
+        postIncoming(
+                snapshot,
+                Cost.BLOCK,
+                () -> {
+                    long held = directories.write(snapshot, file, offset, content);
+                    respond(new SnapshotResult.Written(snapshot, file, held));
+                });
+    }
+
+    @Override
+    public void finish(Bytes snapshot) {
+        postIncoming(
+                snapshot,
+                Cost.FORCE,
+                () -> respond(new SnapshotResult.Finished(snapshot, directories.finish(snapshot))));
+    }
+
+    @Override
+    public void install(Bytes snapshot) {
+        runner.post(
+                Cost.FORCE,
+                () ->
+                        respond(
+                                new SnapshotResult.Installed(
+                                        snapshot, directories.install(snapshot))));
+    }
+
+    @Override
+    public void retire() {
+        runner.post(Cost.NONE, directories::retire);
+    }
+
+    @Override
+    public void drop() {
+        runner.post(Cost.NONE, directories::drop);
+    }
+}

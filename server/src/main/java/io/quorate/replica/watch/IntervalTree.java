@@ -1,0 +1,142 @@
+package io.quorate.replica.watch;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.KeySpan;
+
+import java.util.function.Consumer;
+
+/**
+ * An interval tree that finds the key spans that contain a key. It is a treap that is sorted by the
+ * beginnings of the spans, in which each node knows the furthest end below it (Cormen et al.,
+ * chapter 17). Adding and removing a span takes logarithmic time, and so does a search that finds
+ * none. The shape follows from numbers that the owner gives, so it is the same in every run.
+ */
+final class IntervalTree<T> {
+
+    private static final class Node<T> {
+        final KeySpan span;
+        final long number;
+        final T value;
+        final long priority;
+        Bytes furthest;
+        Node<T> left;
+        Node<T> right;
+
+        Node(KeySpan span, long number, T value) {
+            this.span = span;
+            this.number = number;
+            this.value = value;
+            this.priority = mixed(number);
+            this.furthest = span.to();
+        }
+
+        /** Spreads consecutive numbers (the finalizer of SplitMix64). */
+        private static long mixed(long number) {
+            long z = (number ^ number >>> 30) * 0xBF58476D1CE4E5B9L;
+            z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
+            return z ^ z >>> 31;
+        }
+
+        int compareTo(KeySpan other, long otherNumber) {
+            int byStart = span.from().compareTo(other.from());
+            return byStart != 0 ? byStart : Long.compare(number, otherNumber);
+        }
+
+        void updateFurthest() {
+            furthest = span.to();
+            if (left != null && left.furthest.compareTo(furthest) > 0) furthest = left.furthest;
+            if (right != null && right.furthest.compareTo(furthest) > 0) furthest = right.furthest;
+        }
+    }
+
+    private Node<T> root;
+    private long visited;
+
+    /**
+     * Adds a span.
+     *
+     * @param number a unique number, which {@link #remove} needs
+     */
+    void add(KeySpan span, long number, T value) {
+        root = added(root, new Node<>(span, number, value));
+    }
+
+    private Node<T> added(Node<T> at, Node<T> fresh) {
+        if (at == null) return fresh;
+        if (at.compareTo(fresh.span, fresh.number) > 0) {
+            at.left = added(at.left, fresh);
+            if (at.left.priority > at.priority) return rotatedRight(at);
+        } else {
+            at.right = added(at.right, fresh);
+            if (at.right.priority > at.priority) return rotatedLeft(at);
+        }
+        at.updateFurthest();
+        return at;
+    }
+
+    /** Removes a span that was added. */
+    void remove(KeySpan span, long number) {
+        root = removed(root, span, number);
+    }
+
+    private Node<T> removed(Node<T> at, KeySpan span, long number) {
+        if (at == null) return null;
+        int order = at.compareTo(span, number);
+        if (order == 0) return merged(at.left, at.right);
+        if (order > 0) at.left = removed(at.left, span, number);
+        else at.right = removed(at.right, span, number);
+        at.updateFurthest();
+        return at;
+    }
+
+    private Node<T> merged(Node<T> left, Node<T> right) {
+        if (left == null) return right;
+        if (right == null) return left;
+        if (left.priority > right.priority) {
+            left.right = merged(left.right, right);
+            left.updateFurthest();
+            return left;
+        }
+        right.left = merged(left, right.left);
+        right.updateFurthest();
+        return right;
+    }
+
+    private Node<T> rotatedRight(Node<T> at) {
+        Node<T> up = at.left;
+        at.left = up.right;
+        up.right = at;
+        at.updateFurthest();
+        up.updateFurthest();
+        return up;
+    }
+
+    private Node<T> rotatedLeft(Node<T> at) {
+        Node<T> up = at.right;
+        at.right = up.left;
+        up.left = at;
+        at.updateFurthest();
+        up.updateFurthest();
+        return up;
+    }
+
+    /** Finds the values of all spans that contain a key, which is given as its row in LATEST. */
+    void find(Bytes row, Consumer<T> found) {
+        find(root, row, found);
+    }
+
+    private void find(Node<T> at, Bytes row, Consumer<T> found) {
+        if (at == null) return;
+        visited++;
+        if (at.furthest.compareTo(row) <= 0) return;
+        find(at.left, row, found);
+        if (at.span.from().compareTo(row) > 0) return;
+        if (at.span.contains(row)) found.accept(at.value);
+        find(at.right, row, found);
+    }
+
+    /** How many nodes all searches have visited. */
+    long visited() {
+        return visited;
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.replica.watch;
+
+import io.quorate.core.Alarm;
+
+import java.util.Comparator;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Decides when watches get a progress notification (a mark). Every message postpones the next one,
+ * but that is checked only when it would be due. So a busy watch costs nothing here.
+ */
+final class ProgressNotifier {
+
+    private record Check(long atNanos, Watcher watcher) {}
+
+    private final TreeSet<Check> checks =
+            new TreeSet<>(
+                    Comparator.comparingLong(Check::atNanos)
+                            .thenComparingLong(check -> check.watcher().id));
+
+    /** Adds a watch. */
+    void add(Watcher watcher, long nowNanos) {
+        watcher.progressDueNanos = nowNanos + watcher.progressNanos;
+        checkWhenDue(watcher);
+    }
+
+    /** Removes a watch that has ended. */
+    void remove(Watcher watcher) {
+        checks.remove(new Check(watcher.progressCheckNanos, watcher));
+    }
+
+    /** The number of watches. */
+    int size() {
+        return checks.size();
+    }
+
+    private void checkWhenDue(Watcher watcher) {
+        watcher.progressCheckNanos = watcher.progressDueNanos;
+        checks.add(new Check(watcher.progressCheckNanos, watcher));
+    }
+
+    void arm(Alarm alarm) {
+        if (!checks.isEmpty()) alarm.at(checks.first().atNanos());
+    }
+
+    /** Finds the watches that have got no message for as long as they allow. */
+    void due(long nowNanos, Consumer<Watcher> owed) {
+        while (!checks.isEmpty() && checks.first().atNanos() <= nowNanos) {
+            Watcher watcher = checks.pollFirst().watcher();
+            if (watcher.progressDueNanos <= nowNanos) {
+                owed.accept(watcher);
+                watcher.progressDueNanos = nowNanos + watcher.progressNanos;
+            }
+            checkWhenDue(watcher);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.adapter.grpc.relay;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.adapter.grpc.transport.RecordingServerCall;
+import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.core.NodeId;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What a forwarded call must do so that gRPC frees the buffers of a call to the leader. */
+final class ForwardedCallTest {
+
+    private final TestEventLoop loop = new TestEventLoop();
+    private final List<String> toLeader = new ArrayList<>();
+    private final ManagedChannel channel =
+            NettyChannelBuilder.forAddress("127.0.0.1", 1)
+                    .usePlaintext()
+                    .intercept(new Recorder())
+                    .build();
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        loop.close();
+    }
+
+    @Test
+    void aUnaryRequestLeavesWhenItsClientHasEndedItsSide() {
+        assertAfterARequest(ForwardedCall::onHalfClose, "send", "half-close");
+    }
+
+    @Test
+    void aCancelledCallSendsNoRequestAndTakesAllUnreadAnswers() {
+        assertAfterARequest(ForwardedCall::onCancel, "cancel", "request " + Integer.MAX_VALUE);
+    }
+
+    private void assertAfterARequest(
+            Consumer<ForwardedCall<PutRequest, PutResponse>> then, String... expected) {
+        var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
+        var failures = new GrpcErrors(new PeerDirectory());
+        loop.run(
+                () -> {
+                    var relay =
+                            new ForwardedCall<>(
+                                    loop.loop, new RecordingServerCall(), way, failures, 1);
+                    toLeader.clear();
+                    relay.onMessage(PutRequest.getDefaultInstance());
+                    then.accept(relay);
+                    assertEquals(List.of(expected), toLeader);
+                });
+    }
+
+    /** Takes the calls in place of the channel, which therefore never connects. */
+    private final class Recorder implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(
+                MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new ClientCall<>() {
+                @Override
+                public void start(Listener<A> responses, Metadata headers) {}
+
+                @Override
+                public void request(int responses) {
+                    toLeader.add("request " + responses);
+                }
+
+                @Override
+                public void cancel(String why, Throwable cause) {
+                    toLeader.add("cancel");
+                }
+
+                @Override
+                public void halfClose() {
+                    toLeader.add("half-close");
+                }
+
+                @Override
+                public void sendMessage(Q request) {
+                    toLeader.add("send");
+                }
+            };
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.quorate.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
+
+import io.quorate.adapter.grpc.peer.offender.SeesTheServers;
+import io.quorate.adapter.offender.NamesPaxos;
+import io.quorate.adapter.offender.NamesRaft;
+import io.quorate.adapter.offender.SeesAnotherAdapter;
+import io.quorate.adapter.offender.SeesBoot;
+import io.quorate.adapter.offender.SeesTheWire;
+import io.quorate.core.command.offender.SeesTheState;
+import io.quorate.core.offender.Indeterminate;
+import io.quorate.core.offender.OffenderManager;
+import io.quorate.core.offender.SeesAdapter;
+import io.quorate.core.offender.SeesReplica;
+import io.quorate.core.paxos.offender.ReadsCommands;
+import io.quorate.core.paxos.offender.SeesAnotherProtocol;
+import io.quorate.core.store.offender.SeesCommands;
+import io.quorate.replica.offender.NamesAnEngine;
+import io.quorate.replica.offender.SeesBootFromRing2;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The import rules of ARCHITECTURE.md, and the rules of determinism. */
+final class ArchitectureRules {
+
+    private static final String CORE = "io.quorate.core..";
+    private static final String REPLICA = "io.quorate.replica..";
+    private static final String ADAPTER = "io.quorate.adapter..";
+    private static final String BOOT = "io.quorate.boot..";
+    private static final String PAXOS = "io.quorate.core.paxos..";
+    private static final String RAFT = "io.quorate.core.raft..";
+    private static final String[] WIRE = {
+        "io.quorate.v1..", "io.quorate.peer..", "com.google.protobuf..", "io.grpc.."
+    };
+
+    /** The packages of adapter.grpc, lowest first. The last is that package itself. */
+    private static final String[] GRPC = {
+        ".transport..",
+        ".client..",
+        ".peer..",
+        ".raft..",
+        ".paxos..",
+        ".snapshot..",
+        ".digest..",
+        ".call..",
+        ".memory..",
+        ".relay..",
+        ".access..",
+        ".kv..",
+        ".lock..",
+        ".watch..",
+        ".dynamo..",
+        ""
+    };
+
+    private ArchitectureRules() {}
+
+    static Stream<ArchitectureRule> all() {
+        return Stream.of(
+                ArchitectureRule.of(
+                        "core knows no other layer",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(CORE)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(REPLICA, ADAPTER, BOOT),
+                        SeesReplica.class,
+                        SeesAdapter.class),
+                ArchitectureRule.of(
+                        "replica knows neither adapters nor boot",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(REPLICA)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(ADAPTER, BOOT),
+                        SeesBootFromRing2.class),
+                ArchitectureRule.of(
+                        "core and replica are deterministic and know no library",
+                        classes()
+                                .that()
+                                .resideInAnyPackage(CORE, REPLICA)
+                                .should(new DeterminismCondition()),
+                        Indeterminate.class.getDeclaredClasses()),
+                ArchitectureRule.of(
+                        "adapters do not know boot",
+                        noClasses()
+                                .that()
+                                .resideInAPackage(ADAPTER)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAPackage(BOOT),
+                        SeesBoot.class),
+                ArchitectureRule.of(
+                        "adapters do not know one another",
+                        slices().matching("io.quorate.adapter.(*)..")
+                                .should()
+                                .notDependOnEachOther(),
+                        SeesAnotherAdapter.class),
+                ArchitectureRule.of(
+                        "protocols do not know one another",
+                        slices().matching("io.quorate.core.(raft|paxos|dynamo|swim|state)..")
+                                .should()
+                                .notDependOnEachOther(),
+                        SeesAnotherProtocol.class),
+                ArchitectureRule.of(
+                        "protocols know neither commands nor the store",
+                        noClasses()
+                                .that()
+                                .resideInAPackage("io.quorate.core.(raft|paxos|dynamo|swim)..")
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(
+                                        "io.quorate.core.command..", "io.quorate.core.store.."),
+                        ReadsCommands.class),
+                ArchitectureRule.of(
+                        "store, commands, directory and state each know only those before",
+                        inOrder(
+                                "io.quorate.core.",
+                                "store..",
+                                "command..",
+                                "directory..",
+                                "state.."),
+                        SeesCommands.class,
+                        SeesTheState.class),
+                ArchitectureRule.of(
+                        "only adapter.grpc sees the wire",
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages("io.quorate.adapter.grpc..")
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(WIRE),
+                        SeesTheWire.class),
+                ArchitectureRule.of(
+                        "the packages of adapter.grpc each know only those before",
+                        inOrder("io.quorate.adapter.grpc", GRPC),
+                        SeesTheServers.class),
+                ArchitectureRule.of(
+                        "only core.raft, its translation and boot name core.raft",
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages(
+                                        RAFT, "io.quorate.adapter.grpc.raft..", BOOT)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAPackage(RAFT),
+                        NamesRaft.class,
+                        NamesAnEngine.class),
+                ArchitectureRule.of(
+                        "only core.paxos, its translation and boot name core.paxos",
+                        noClasses()
+                                .that()
+                                .resideOutsideOfPackages(
+                                        PAXOS, "io.quorate.adapter.grpc.paxos..", BOOT)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAPackage(PAXOS),
+                        NamesPaxos.class),
+                ArchitectureRule.of(
+                        "a class is named for what it is",
+                        noClasses()
+                                .should()
+                                .haveSimpleNameEndingWith("Impl")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Manager")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Helper")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Util")
+                                .orShould()
+                                .haveSimpleNameEndingWith("Utils"),
+                        OffenderManager.class));
+    }
+
+    /** No package depends on one that is named after it, so they form no cycle. */
+    private static ArchRule inOrder(String prefix, String... names) {
+        String[] packages = Stream.of(names).map(prefix::concat).toArray(String[]::new);
+        List<ArchRule> rules = new ArrayList<>();
+        for (int next = 1; next < packages.length; next++) {
+            String[] later = Arrays.copyOfRange(packages, next, packages.length);
+            rules.add(
+                    noClasses()
+                            .that()
+                            .resideInAPackage(packages[next - 1])
+                            .should()
+                            .dependOnClassesThat()
+                            .resideInAnyPackage(later));
+        }
+        return CompositeArchRule.of(rules);
+    }
+}

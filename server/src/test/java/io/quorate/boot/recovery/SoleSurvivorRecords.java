@@ -1,0 +1,33 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.boot.exit.StartupException;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.replica.journal.GroupAppend;
+import io.quorate.replica.journal.Journal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets tests of other packages do what {@code kvd --sole-survivor} does, to a disk in memory. */
+public final class SoleSurvivorRecords {
+
+    private final List<SoleSurvivor.GroupLog> logs = new ArrayList<>();
+
+    /** Adds a group, group 1 first. */
+    public void add(GroupId group, EngineKind engine, RecoveredState found) {
+        logs.add(new SoleSurvivor.GroupLog(group, engine, found));
+    }
+
+    public void write(NodeId self, Journal journal) {
+        try {
+            List<GroupAppend> records = SoleSurvivor.records(self, logs);
+            if (!records.isEmpty()) journal.write(records);
+        } catch (StartupException | IOException refused) {
+            throw new AssertionError(self + " cannot go on alone", refused);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.quorate.boot.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.recovery.SoleSurvivor;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.HardState;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.replica.journal.GroupAppend;
+import io.quorate.replica.node.DataDirStatus;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A starting node checks that its journal and store exist and are its own. */
+final class NodeStorageTest {
+
+    private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202,n3=127.0.0.1:7203";
+    private static final NodeId N2 = new NodeId("n2");
+    private static final NodeId N4 = new NodeId("n4");
+    private static final Map<NodeId, String> ADDRESSES =
+            Map.of(
+                    new NodeId("n1"),
+                    "127.0.0.1:7201",
+                    new NodeId("n3"),
+                    "127.0.0.1:7203",
+                    N4,
+                    "127.0.0.1:7204");
+
+    @TempDir Path directory;
+
+    private KvdConfig config(String node) {
+        List<String> flags =
+                List.of(
+                        "--id",
+                        node,
+                        "--initial-cluster",
+                        MEMBERS,
+                        "--data-dir",
+                        directory.resolve(node).toString(),
+                        "--journal-segment-size",
+                        "8MiB");
+        return assertInstanceOf(
+                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
+                .config();
+    }
+
+    private interface Use {
+        void of(NodeStorage storage) throws IOException;
+    }
+
+    private void start(String node, Use use) throws Exception {
+        NodeStorage storage = NodeStorage.open(config(node), StoreListener.NONE);
+        use.of(storage);
+        storage.journal().close();
+        storage.close();
+    }
+
+    /** Votes, acknowledges three entries, and has met n2. */
+    private static void takePart(NodeStorage storage) throws IOException {
+        storage.directory().knownPeers().record(N2, 7);
+        List<Entry> entries = List.of(Entry.noOp(4, 1), Entry.noOp(4, 2), Entry.noOp(4, 3));
+        storage.journal()
+                .write(
+                        List.of(
+                                new GroupAppend(
+                                        GroupId.FIRST,
+                                        List.of(
+                                                new JournalRecord.Promised(
+                                                        new HardState(4, Optional.of(N2))),
+                                                new JournalRecord.Written(entries)))));
+    }
+
+    private void assertRefused(String node, String why) {
+        var refused =
+                assertThrows(
+                        StartupException.class,
+                        () -> NodeStorage.open(config(node), StoreListener.NONE));
+        assertTrue(refused.getMessage().contains(why), refused.getMessage());
+    }
+
+    private void emptyJournal(String node) throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve(node).resolve("journal"))) {
+            for (Path file : files.toList()) Files.delete(file);
+        }
+    }
+
+    /** Its store is empty still, so nothing else could tell. */
+    @Test
+    void aYoungNodeWhoseJournalIsGoneDoesNotForgetItsVote() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        emptyJournal("n1");
+        assertRefused("n1", "it is missing, and with it the votes");
+    }
+
+    @Test
+    void theJournalOfAnotherNodeIsRefused() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        start("n2", NodeStorageTest::takePart);
+        Path its = directory.resolve("n1").resolve("journal");
+        Files.move(its, directory.resolve("kept"));
+        Files.move(directory.resolve("n2").resolve("journal"), its);
+        assertRefused("n1", "and this node needs journal");
+    }
+
+    /** In every version, a node that had met a peer had a journal. */
+    @Test
+    void anOldDirectoryGetsAJournalBindingIfItsJournalExists() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        Files.delete(directory.resolve("n1").resolve(JournalBinding.FILE));
+        start(
+                "n1",
+                storage -> assertEquals(new DataDirStatus.Confirmed(), storage.binding().status()));
+        assertTrue(Files.exists(directory.resolve("n1").resolve(JournalBinding.FILE)));
+        Files.delete(directory.resolve("n1").resolve(JournalBinding.FILE));
+        emptyJournal("n1");
+        assertRefused("n1", "it is missing");
+    }
+
+    @Test
+    void aFirstStartThatWasCutShortIsMadeAgain() throws Exception {
+        start("n1", storage -> assertEquals(new DataDirStatus.New(), storage.binding().status()));
+        Files.delete(directory.resolve("n1").resolve(JournalBinding.FILE));
+        start("n1", storage -> assertEquals(new DataDirStatus.New(), storage.binding().status()));
+        Files.delete(directory.resolve("n1").resolve(JournalBinding.FILE));
+        emptyJournal("n1");
+        start("n1", storage -> assertEquals(new DataDirStatus.New(), storage.binding().status()));
+    }
+
+    @Test
+    void theSoleSurvivorOfAClusterGoesOnWithItsWholeLog() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        String said = SoleSurvivor.recover(config("n1"));
+        assertTrue(said.contains("up to entry 3 of term 4"), said);
+        start(
+                "n1",
+                storage -> {
+                    List<Entry> tail = storage.recovered().tail();
+                    assertEquals(4, tail.size());
+                    Members members = Members.of(tail.getLast());
+                    assertTrue(members.isOnlyVoter(new NodeId("n1")), "" + members);
+                    assertEquals(Set.of(new NodeId("n1")), members.ids());
+                    assertTrue(members.isRemoved(N2), "" + members);
+                    assertEquals(5, storage.recovered().hardState().round());
+                });
+        assertEquals("n1 is already the only member", SoleSurvivor.recover(config("n1")));
+    }
+
+    /** The power failed when a snapshot was durable, and the term that came with it was not. */
+    @Test
+    void aSoleSurvivorGoesOnInATermAfterThatOfItsState() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        start(
+                "n1",
+                storage -> {
+                    List<Entry> entries = List.of(Entry.noOp(9, 1), Entry.noOp(9, 2));
+                    assertTrue(storage.state().apply(entries).isPresent());
+                    assertTrue(storage.directories().flush());
+                });
+        SoleSurvivor.recover(config("n1"));
+        start("n1", storage -> assertEquals(10, storage.recovered().tail().getLast().term()));
+    }
+
+    /** A node that starts reads only the end of a long log, and who the members are before it. */
+    @Test
+    void aSoleSurvivorKnowsWhoWasRemovedHoweverMuchWasWrittenSince() throws Exception {
+        start("n1", NodeStorageTest::takePart);
+        start("n1", NodeStorageTest::removeN2AndWriteMuch);
+        SoleSurvivor.recover(config("n1"));
+        start(
+                "n1",
+                storage -> {
+                    Members members = Members.of(storage.recovered().tail().getLast());
+                    assertTrue(members.isRemoved(N2), "" + members);
+                    assertTrue(members.isRemoved(N4), "" + members);
+                });
+    }
+
+    /** More than is read at a start, behind an entry that puts n4 into the place of n2. */
+    private static void removeN2AndWriteMuch(NodeStorage storage) throws IOException {
+        var without = new TargetMembership(new TreeMap<>(ADDRESSES), new TreeMap<>());
+        Members now = storage.recovered().members().towards(without).settled();
+        List<Entry> entries = new ArrayList<>(List.of(now.entry(4, 4)));
+        for (int i = 5; i < 45; i++) {
+            entries.add(Entry.command(4, i, Bytes.wrap(new byte[1 << 20])));
+        }
+        var written = new JournalRecord.Written(entries);
+        storage.journal().write(List.of(new GroupAppend(GroupId.FIRST, List.of(written))));
+    }
+
+    @Test
+    void aNodeWithoutDataCannotBeTheSoleSurvivor() {
+        var refused =
+                assertThrows(StartupException.class, () -> SoleSurvivor.recover(config("n1")));
+        assertTrue(refused.getMessage().contains("there is no data in"), refused.getMessage());
+        assertFalse(Files.exists(directory.resolve("n1")), "nothing has changed");
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.boot.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.adapter.rocks.RocksLimits;
+import io.quorate.core.command.Limits;
+import io.quorate.core.directory.Directory;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The budgets of a node with the most groups and rings fit the limits that it is shipped with. */
+class ResourceBudgetsTest {
+
+    private static final int STORES = 1 + Directory.LOCATIONS_MAX;
+
+    private static long shipped(String file, String pattern) throws IOException {
+        var found = Pattern.compile(pattern).matcher(Files.readString(Path.of("../deploy", file)));
+        assertTrue(found.find(), pattern);
+        return Long.parseLong(found.group(1));
+    }
+
+    /** The serial collector keeps one survivor space empty, which is a thirtieth of the heap. */
+    private static long heap() throws IOException {
+        return (shipped("bin/kvd", "-Xmx(\\d+)m") << 20) * 29 / 30;
+    }
+
+    @Test
+    void theHeapHoldsEveryMixOfGroupsAndRings() throws IOException {
+        long heap = heap();
+        for (int rings = 0; rings < STORES; rings++) {
+            long needed = ResourceBudgets.heapBytes(heap, STORES - rings, rings);
+            assertTrue(needed <= heap, rings + " rings need " + needed + " of " + heap);
+        }
+    }
+
+    @Test
+    void oneGroupReachesItsOwnLimitsOnLeasesAndClients() throws IOException {
+        assertTrue(ResourceBudgets.leasesMax(heap()) > Limits.LEASES_MAX + Limits.CLIENTS_MAX);
+    }
+
+    @Test
+    void theMemoryOutsideTheHeapHoldsFiveMembers() throws IOException {
+        long direct = shipped("bin/kvd", "MaxDirectMemorySize=(\\d+)m") << 20;
+        assertTrue(ResourceBudgets.directBytes(direct, 5, STORES) <= direct);
+    }
+
+    @Test
+    void theUnitAllowsTheFilesAndThreadsOfTheMostStores() throws IOException {
+        var descriptors =
+                new FileDescriptorBudget(shipped("systemd/kvd.service", "LimitNOFILE=(\\d+)"));
+        assertTrue(descriptors.storesCreatedMax() >= STORES);
+        assertTrue(
+                new FileDescriptorBudget(4_096).storesCreatedMax() >= STORES, "as the manual says");
+        assertTrue(
+                ResourceBudgets.threads(STORES)
+                        <= shipped("systemd/kvd.service", "TasksMax=(\\d+)"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {300, 512, 1_024, 4_096, 65_536})
+    void theDescriptorsAddUpForAsManyStoresAsANodeOpens(long all) {
+        var of = new FileDescriptorBudget(all);
+        assertTrue(of.storesCreatedMax() <= of.storesOpenedMax());
+        for (int stores = 1; stores <= Math.min(STORES, of.storesOpenedMax()); stores++) {
+            assertTrue(of.storeFiles(stores) >= (long) stores * RocksLimits.STORE_FILES_MIN);
+            long others =
+                    (long) FileDescriptorBudget.RESERVED
+                            + of.httpConnections()
+                            + of.clientConnections(stores);
+            assertEquals(all, of.storeFiles(stores) + others);
+        }
+    }
+
+    @Test
+    void aShareIsKeptBackHoweverFewDescriptorsThereAre() {
+        assertEquals(List.of(16, 16, 16), shares(64));
+        assertEquals(List.of(60, 16, 96), shares(300));
+        assertEquals(List.of(204, 51, 641), shares(1_024));
+        assertEquals(List.of(8_192, 256, 515_712), shares(524_288));
+    }
+
+    private static List<Integer> shares(long all) {
+        var of = new FileDescriptorBudget(all);
+        return List.of(of.storeFiles(1), of.httpConnections(), of.clientConnections(1));
+    }
+}

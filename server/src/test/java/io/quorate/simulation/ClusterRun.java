@@ -1,0 +1,134 @@
+package io.quorate.simulation;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
+import io.quorate.simulation.fault.FaultHealer;
+import io.quorate.simulation.fault.GroupOperator;
+import io.quorate.simulation.fault.Nemesis;
+import io.quorate.simulation.fault.SuspendFaults;
+import io.quorate.simulation.fault.WriteQuorumOperator;
+import io.quorate.simulation.node.SimulatedHost;
+import io.quorate.simulation.workload.CrossGroupWorkload;
+import io.quorate.simulation.world.CoverageCounts;
+import io.quorate.simulation.world.Scheduler;
+import io.quorate.simulation.world.SimulatedBackup;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedGroup;
+import io.quorate.simulation.world.SimulatedGroups;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** One run of a cluster and its clients, in virtual time. */
+final class ClusterRun {
+
+    /**
+     * The longest that faults last. A cluster that faults leave no quorum ends each operation at
+     * its deadline only, so two callers may need half an hour for as many as are wanted.
+     */
+    private static final long CHAOS_NANOS_MAX = 3_600_000_000_000L;
+
+    /** How many nodes may be set up in a run beside the first members. */
+    private static final int NEWCOMERS_MAX = 6;
+
+    private final RunPlan plan;
+    private final World world;
+    private final SimulatedCluster cluster;
+    private final SimulatedGroups groups;
+    private final FaultHealer healer;
+    private Optional<SimulatedBackup> backup = Optional.empty();
+
+    ClusterRun(RunPlan plan, Trace trace, CoverageCounts counts) {
+        this.plan = plan;
+        int size = plan.swarm().size();
+        List<NodeId> ids = new ArrayList<>();
+        for (int i = 0; i < size + NEWCOMERS_MAX; i++) ids.add(SimulatedCluster.id(i));
+        Members first = Members.withoutAddresses(ids.subList(0, size), List.of());
+        groups =
+                new SimulatedGroups(
+                        new SimulatedGroup.Stage(plan, ids, new Scheduler(), trace, counts), first);
+        world = groups.first().world();
+        cluster = new SimulatedCluster(ids, first, groups);
+        healer = new FaultHealer(world.scheduler());
+    }
+
+    /** The backup that this run took, if it took one. */
+    Optional<SimulatedBackup> backup() {
+        return backup;
+    }
+
+    World world() {
+        return world;
+    }
+
+    /** Lets the cluster begin with the backup of an earlier run, whose clients come back. */
+    void restore(ClusterRun old) {
+        SimulatedBackup saved = old.backup.orElseThrow();
+        Map<GroupId, LogId> bases = saved.restore(cluster, world);
+        long base = bases.get(GroupId.FIRST).index();
+        world.event(
+                "restored",
+                Trace.NOBODY,
+                base,
+                "the entries " + saved.indexes() + " are now " + bases);
+        groups.restore(old.groups, saved, bases, cluster);
+    }
+
+    /** Runs to the end, and throws if the cluster breaks a promise. */
+    void live() {
+        world.event("swarm", Trace.NOBODY, world.swarm().size(), world.swarm());
+        for (SimulatedHost host : cluster.hosts()) host.start();
+        groups.first().begin(cluster);
+        if (world.swarm().hasGroups()) beginGroups();
+        new Nemesis(world, cluster, healer, groups::begun).begin();
+        new SuspendFaults(
+                        world, cluster, healer, groups.first().responseCheck(), plan.suspensions())
+                .begin();
+        plan.backupAtOperation().ifPresent(this::runUntilSaved);
+        while (!isChaosOver()) world.scheduler().next();
+        new FinalPhase(groups, cluster, healer).run();
+    }
+
+    /** The faults wait until the directory has a second group. */
+    private void beginGroups() {
+        new GroupOperator(groups, cluster, healer).begin();
+        new CrossGroupWorkload(groups, cluster, healer).scheduleNext();
+        new WriteQuorumOperator(groups, cluster, healer).scheduleNext();
+        new ProgressWaiter(groups.first(), cluster)
+                .until("a second group", () -> !groups.directory().ever().isEmpty());
+    }
+
+    /** Adds the length of this run to the counts. */
+    void count() {
+        world.counts()
+                .ran(
+                        world.nowNanos(),
+                        world.scheduler().happened(),
+                        groups.begun(),
+                        groups.all().stream()
+                                .mapToLong(group -> group.world().history().applied())
+                                .sum());
+    }
+
+    /** Tries to take a backup when an operation begins, and again at each later one. */
+    private void runUntilSaved(int operation) {
+        SplittableRandom random = world.randomness().of("saved node");
+        for (int next = operation; backup.isEmpty() && !isChaosOver(); next++) {
+            while (groups.begun() < next && !isChaosOver()) world.scheduler().next();
+            backup = SimulatedBackup.of(groups, cluster, random);
+        }
+    }
+
+    private boolean isChaosOver() {
+        long now = world.nowNanos();
+        if (now < world.swarm().chaosNanosMin()) return false;
+        return groups.begun() >= world.swarm().operationsMin() || now > CHAOS_NANOS_MAX;
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.simulation;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.replica.dynamo.RingReplica;
+import io.quorate.replica.dynamo.sim.CheckedRing;
+import io.quorate.replica.dynamo.sim.RingMember;
+import io.quorate.simulation.node.SimulatedHost;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedGroup;
+import io.quorate.simulation.world.SimulatedRing;
+import io.quorate.simulation.world.Situation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Checks that one ring makes progress and converges when the faults are over. */
+final class RingConvergence {
+
+    /** Twice the time after which a ring that has its data gives up a silent holder by itself. */
+    private static final long OVERRULE_NANOS = 10_000_000_000L;
+
+    private final SimulatedRing ring;
+    private final CheckedRing checks;
+    private final SimulatedCluster cluster;
+    private final ProgressWaiter waiter;
+    private long overruleNanos;
+
+    RingConvergence(SimulatedRing ring, SimulatedGroup first, SimulatedCluster cluster) {
+        this.ring = ring;
+        this.cluster = cluster;
+        checks = ring.checks();
+        waiter = new ProgressWaiter(first, cluster);
+    }
+
+    private int majority() {
+        return RingSettings.majority(checks.ring().settings().copies());
+    }
+
+    /** While most replicas are healed and serve, the healed nodes read and write. */
+    void requireProgress(List<SimulatedHost> healed) {
+        if (!hasQuorum(healed)) return;
+        BooleanSupplier isDone = ring.probe(cluster, healed, majority(), () -> hasQuorum(healed));
+        until("a quorum that reads and writes", () -> isDone.getAsBoolean() || !hasQuorum(healed));
+        if (isDone.getAsBoolean()) ring.world().hit(Situation.RING_SERVED_IN_A_PARTITION);
+    }
+
+    private boolean hasQuorum(List<SimulatedHost> healed) {
+        long serving =
+                checks.ring().replicas().stream()
+                        .map(cluster::host)
+                        .filter(host -> healed.contains(host) && ring.node(host).serves())
+                        .count();
+        return !ring.hasEnded() && serving >= majority();
+    }
+
+    /** In a healed cluster the ring follows the voters, loses no write, and serves. */
+    void requireConverged() {
+        until("callers whose calls end", ring::areCallersIdle);
+        overruleNanos = ring.world().nowNanos() + OVERRULE_NANOS;
+        until("equal replicas on the voters", this::hasSettled);
+        if (ring.hasEnded()) return;
+        checks.requireConverged();
+        List<SimulatedHost> replicas =
+                checks.ring().replicas().stream().map(cluster::host).toList();
+        int quorum = Math.min(majority(), replicas.size());
+        until("reads and writes", ring.probe(cluster, replicas, quorum, () -> !ring.hasEnded()));
+        int copies = checks.ring().settings().copies();
+        if (checks.ring().seats().size() > copies)
+            ring.world().hit(Situation.RING_FOLLOWED_A_REMOVAL);
+        if (replicas.size() < copies) ring.world().hit(Situation.RING_SHRANK);
+    }
+
+    /** A ring that has lost all complete replicas waits until the operator gives them up. */
+    private boolean hasSettled() {
+        if (ring.world().nowNanos() >= overruleNanos
+                && checks.replicas().stream().noneMatch(RingMember::serves)) {
+            overruleNanos += OVERRULE_NANOS;
+            ring.world().hit(Situation.RING_OVERRULED);
+            cluster.leader()
+                    .ifPresent(
+                            leader ->
+                                    ring.giveUp(
+                                            leader,
+                                            checks.ring(),
+                                            id -> replica(cluster.host(id)).isEmpty()));
+        }
+        return checks.hasSettled();
+    }
+
+    private Optional<RingReplica> replica(SimulatedHost host) {
+        return host.process().flatMap(process -> process.hosting().findRing(ring.id()));
+    }
+
+    private void until(String what, BooleanSupplier isSo) {
+        try {
+            waiter.until(
+                    what + " in ring " + ring.id(), () -> ring.hasEnded() || isSo.getAsBoolean());
+        } catch (InvariantViolation broken) {
+            throw new InvariantViolation(broken.getMessage() + statuses(), broken);
+        }
+    }
+
+    private String statuses() {
+        var lines = new StringBuilder("\nring " + ring.id() + " is at " + checks.ring());
+        for (SimulatedHost host : cluster.hosts())
+            replica(host).ifPresent(its -> lines.append("\n" + host.id() + " " + its.status()));
+        return lines.toString();
+    }
+}

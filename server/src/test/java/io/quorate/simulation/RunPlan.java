@@ -1,0 +1,72 @@
+package io.quorate.simulation;
+
+import io.quorate.client.core.Guarantee;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.simulation.fault.SuspendFaults;
+import io.quorate.simulation.world.Randomness;
+
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * The plan of one run, derived from its seed.
+ *
+ * @param engine that of group 1. Under Paxos, the other groups have either engine
+ * @param backupAtOperation when the operator takes a backup, to restore it after the run
+ * @param switchedOff guarantees that sessions are promised, but do not ask for
+ */
+public record RunPlan(
+        EngineKind engine,
+        Randomness randomness,
+        SwarmConfig swarm,
+        SuspendFaults.Kind suspensions,
+        OptionalInt backupAtOperation,
+        Set<Guarantee> switchedOff) {
+
+    /** One seed of this many restores a backup. That doubles its cost. */
+    private static final int SEEDS_PER_RESTORE = 10;
+
+    /** One seed of this many has two to five groups. */
+    private static final int SEEDS_PER_GROUPED_RUN = 3;
+
+    public static RunPlan of(EngineKind engine, long seed) {
+        var randomness = new Randomness(seed);
+        int groups = seed % SEEDS_PER_GROUPED_RUN == 0 ? randomness.of("groups").nextInt(2, 6) : 1;
+        SwarmConfig swarm = SwarmConfig.draw(randomness.of("swarm"), groups);
+        SplittableRandom random = randomness.of("plan");
+        OptionalInt backup =
+                random.nextInt(SEEDS_PER_RESTORE) == 0
+                        ? OptionalInt.of(random.nextInt(swarm.operationsMin()))
+                        : OptionalInt.empty();
+        return new RunPlan(
+                engine,
+                randomness,
+                swarm,
+                SuspendFaults.Kind.draw(random, swarm),
+                backup,
+                Set.of());
+    }
+
+    /** The restored cluster has the same settings and kinds of faults, but other luck. */
+    RunPlan afterRestore() {
+        var other = new Randomness(randomness.of("restored").nextLong());
+        return new RunPlan(engine, other, swarm, suspensions, OptionalInt.empty(), switchedOff);
+    }
+
+    /** A control: one run whose sessions do not ask for a guarantee. */
+    public RunPlan without(Guarantee guarantee) {
+        return new RunPlan(
+                engine, randomness, swarm, suspensions, OptionalInt.empty(), Set.of(guarantee));
+    }
+
+    /** A control: one run with suspensions of this kind. */
+    public RunPlan with(SuspendFaults.Kind kind) {
+        return new RunPlan(engine, randomness, swarm, kind, OptionalInt.empty(), switchedOff);
+    }
+
+    /** The lowest rate of a node's clock that the checks excuse. */
+    public double slowestClock() {
+        return suspensions == SuspendFaults.Kind.CLOCKS_STOP ? 0 : swarm.clocks().slowest();
+    }
+}

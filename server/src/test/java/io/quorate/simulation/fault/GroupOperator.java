@@ -1,0 +1,134 @@
+package io.quorate.simulation.fault;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.placement.Zones;
+import io.quorate.simulation.node.SimulatedHost;
+import io.quorate.simulation.world.Randomness;
+import io.quorate.simulation.world.SimulatedCluster;
+import io.quorate.simulation.world.SimulatedGroup;
+import io.quorate.simulation.world.SimulatedGroups;
+import io.quorate.simulation.world.Situation;
+import io.quorate.simulation.world.World;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Creates and deletes groups and rings while the faults last, and sends clients to most of them.
+ */
+public final class GroupOperator {
+
+    private static final long TICK_MEAN_NANOS = 150_000_000;
+
+    /** The most groups of a run, with those that have ended. */
+    private static final int EVER_MAX = 8;
+
+    /** At one look of this many, a group is to end. */
+    private static final int TICKS_PER_DELETE = 25;
+
+    private final SimulatedGroups groups;
+    private final SimulatedCluster cluster;
+    private final FaultHealer healer;
+    private final World world;
+    private final SplittableRandom random;
+    private int known;
+
+    public GroupOperator(SimulatedGroups groups, SimulatedCluster cluster, FaultHealer healer) {
+        this.groups = groups;
+        this.cluster = cluster;
+        this.healer = healer;
+        world = groups.first().world();
+        random = world.randomness().of("founder");
+    }
+
+    public void begin() {
+        healer.after(Randomness.exponential(random, TICK_MEAN_NANOS), this::tick);
+    }
+
+    private void tick() {
+        List<KeyspaceLocation> ever = groups.directory().ever();
+        while (known < ever.size()) addClients(ever.get(known++));
+        groups.all().stream().filter(SimulatedGroup::hasEnded).forEach(SimulatedGroup::stop);
+        List<KeyspaceLocation> homes = groups.directory().now();
+        if (known + 1 < EVER_MAX) {
+            if (homes.size() + 1 < world.swarm().groups()) cluster.leader().ifPresent(this::create);
+            if (!homes.isEmpty() && random.nextInt(TICKS_PER_DELETE) == 0)
+                delete(homes.get(random.nextInt(homes.size())));
+        }
+        begin();
+    }
+
+    private void addClients(KeyspaceLocation home) {
+        if (random.nextInt(4) == 0) world.hit(Situation.GROUP_WAS_QUIET);
+        else if (home.ring().isEmpty()) groups.of(home.group()).begin(cluster);
+        else groups.ring(home.group()).begin(cluster, healer);
+    }
+
+    /**
+     * There are only as many names as there may be homes, so they are used again, and some are
+     * taken.
+     */
+    private void create(SimulatedHost leader) {
+        Members members = groups.first().memberships().committedMembers();
+        int version = leader.replica(GroupId.FIRST).orElseThrow().state().clusterVersion();
+        if (members.isChanging() || version < ClusterVersion.WITH_GROUPS) return;
+        String name = "home" + random.nextInt(world.swarm().groups() - 1);
+        boolean isRing = random.nextInt(5) < 2;
+        var keyspace =
+                new Command.CreateKeyspace(
+                        name,
+                        isRing ? Keyspace.Replication.QUORUM : Keyspace.Replication.CONSENSUS,
+                        KeyspaceLimits.NONE);
+        Route route = isRing ? onRing(members) : inGroup(members.target());
+        ask(leader, GroupId.FIRST, new Command.CreateRoutedKeyspace(keyspace, route));
+    }
+
+    /** Two groups of three have the engine of group 1. */
+    private Route inGroup(TargetMembership members) {
+        boolean isPaxos =
+                (world.invariants().kind() == EngineKind.PAXOS) == (random.nextInt(3) > 0);
+        return new Route.InGroup(
+                isPaxos ? EngineKind.PAXOS : EngineKind.RAFT,
+                Members.settled(members.voters(), members.learners()));
+    }
+
+    /** Often on all voters, so that a removal shrinks the ring. */
+    private Route onRing(Members members) {
+        int most = Math.min(RingSettings.COPIES_MAX, members.voters().size());
+        int copies = Math.min(most, List.of(1, 2, 3, 3, 3, most, most).get(random.nextInt(7)));
+        int majority = RingSettings.majority(copies);
+        var conflict =
+                random.nextInt(3) == 0
+                        ? RingSettings.Conflict.LAST_WRITER_WINS
+                        : RingSettings.Conflict.SIBLINGS;
+        byte[] secret = new byte[Ring.SECRET_BYTES];
+        random.nextBytes(secret);
+        var settings = new RingSettings(copies, majority, majority, conflict);
+        return new Route.OnRing(
+                Ring.create(settings, Bytes.wrap(secret), members.voters(), Zones.NONE));
+    }
+
+    /** The keyspace of a group ends in its own log, and that of a ring in the directory. */
+    private void delete(KeyspaceLocation home) {
+        GroupId log = home.ring().isEmpty() ? home.group() : GroupId.FIRST;
+        for (SimulatedHost host : cluster.hosts())
+            ask(host, log, new Command.DeleteKeyspace(home.keyspace().id()));
+    }
+
+    /** The next look finds in the true history what has happened. */
+    private void ask(SimulatedHost host, GroupId group, Command command) {
+        host.propose(group, command, () -> {});
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorate.simulation.model;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.simulation.world.RestoreGap;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The reference model of the directory: the locations of the keyspaces in every version. */
+public final class DirectoryModel {
+
+    private final List<KeyspaceLocation> ever = new ArrayList<>();
+    private final List<List<KeyspaceLocation>> editions = new ArrayList<>(List.of(List.of()));
+
+    private int lastGroup = 1;
+    private Members members = Members.NONE;
+
+    /** All homes that this cluster has made or restored, ascending by group. */
+    public List<KeyspaceLocation> ever() {
+        return ever;
+    }
+
+    public List<KeyspaceLocation> now() {
+        return editions.getLast();
+    }
+
+    void made(Keyspace keyspace, Route route) {
+        ever.add(new KeyspaceLocation(new GroupId(++lastGroup), keyspace, route));
+        List<KeyspaceLocation> next = new ArrayList<>(now());
+        next.add(ever.getLast());
+        editions.add(next);
+    }
+
+    void deleted(int keyspace) {
+        List<KeyspaceLocation> next = new ArrayList<>(now());
+        if (next.removeIf(home -> home.keyspace().id() == keyspace)) editions.add(next);
+    }
+
+    /** Goes on from an edition of another cluster, without that cluster's members. */
+    public void restore(DirectoryModel old, long version) {
+        editions.clear();
+        editions.addAll(old.editions.subList(0, Math.toIntExact(version) + 1));
+        List<KeyspaceLocation> saved = now();
+        ever.clear();
+        if (version == 0) return;
+        for (KeyspaceLocation home : saved) {
+            Route route =
+                    switch (home.route()) {
+                        case Route.InGroup group -> new Route.InGroup(group.engine(), Members.NONE);
+                        case Route.OnRing(Ring ring) -> new Route.OnRing(ring.restored());
+                    };
+            ever.add(new KeyspaceLocation(home.group(), home.keyspace(), route));
+        }
+        editions.add(List.copyOf(ever));
+        lastGroup += RestoreGap.GROUPS;
+    }
+
+    /** The last membership that the log has applied; none before the first. */
+    public Members members() {
+        return members;
+    }
+
+    void membersAre(Members applied) {
+        members = applied;
+    }
+
+    /** The rules of one ring are those of production. Its oracle judges what comes of them. */
+    void changed(Command.ChangeRing change) {
+        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE);
+        List<KeyspaceLocation> next = directory.after(change, members).locations();
+        if (!next.equals(now())) editions.add(next);
+    }
+
+    public void requireMatchesModel(NodeId node, Directory shown) {
+        int version = Math.toIntExact(shown.version());
+        InvariantViolation.require(
+                version < editions.size() && editions.get(version).equals(shown.locations()),
+                "%s has %s, and the editions are %s",
+                node,
+                shown,
+                editions);
+    }
+}

@@ -1,0 +1,269 @@
+package io.quorate.simulation.node;
+
+import io.quorate.core.BudgetShare;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.PeerBudgetShares;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.Route;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.dynamo.api.RingMemory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.LogMemory;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.row.LatestCache;
+import io.quorate.core.state.table.InitialState;
+import io.quorate.replica.NodeQuotas;
+import io.quorate.replica.dynamo.RingReplica;
+import io.quorate.replica.dynamo.RingStore;
+import io.quorate.replica.journal.Journal;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.node.GroupBudgets;
+import io.quorate.replica.node.GroupReconciler;
+import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
+import io.quorate.replica.watch.WatchShares;
+import io.quorate.simulation.SwarmConfig;
+import io.quorate.simulation.world.SimulatedGroups;
+import io.quorate.simulation.world.SimulatedRing;
+import io.quorate.simulation.world.Situation;
+import io.quorate.simulation.world.World;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Opens and closes the groups of a process for the production {@link GroupReconciler}, in the steps
+ * that {@code boot.Hosting} takes. A fault may come between any two.
+ */
+public final class SimulatedGroupHost implements GroupReconciler.Host {
+
+    /** What the journal holds of a group, behind a state with these members. */
+    private interface Log {
+        RecoveredState after(GroupId group, LogId applied, Members members)
+                throws IOException, JournalCorruptException;
+    }
+
+    private final SimulatedProcess process;
+    private final SimulatedGroups groups;
+    private final GroupScheduler residents;
+    private final SimulatedHost host;
+    private final World world;
+    private final GroupReconciler steward;
+    private final SortedMap<GroupId, SimulatedReplica> held = new TreeMap<>();
+    private final SortedMap<GroupId, SimulatedRingReplica> rings = new TreeMap<>();
+    private final GroupBudgets shares;
+    private final RingMemory ringMemory = RingMemory.defaults();
+    private final Mailboxes forPeers;
+    private Directory wanted;
+
+    SimulatedGroupHost(SimulatedProcess process, SimulatedGroups groups, GroupScheduler residents) {
+        this.process = process;
+        this.groups = groups;
+        this.residents = residents;
+        host = process.host();
+        world = groups.first().world();
+        shares = shares(world.swarm());
+        wanted = roster();
+        steward = new GroupReconciler(host.id(), wanted, residents, this);
+        forPeers = steward.rings().intercept(process, process);
+    }
+
+    /** The node has about as much as one group may use, so that its groups compete. */
+    private static GroupBudgets shares(SwarmConfig swarm) {
+        var bounds = swarm.raft().bounds();
+        var log =
+                new LogMemory(
+                        BudgetShare.of(bounds.unappliedBytesMax() + bounds.applyingBytesMax()),
+                        BudgetShare.of(bounds.cacheBytesMax()),
+                        PeerBudgetShares.of(bounds.inflightBytesMax()));
+        return new GroupBudgets(
+                new LatestCache(swarm.cacheBytes()),
+                log,
+                WatchShares.of(swarm.watches()),
+                NodeQuotas.of(swarm.limits()));
+    }
+
+    private Directory roster() {
+        return host.storage().roster();
+    }
+
+    Optional<SimulatedReplica> find(GroupId group) {
+        return Optional.ofNullable(held.get(group));
+    }
+
+    public Optional<RingReplica> findRing(GroupId ring) {
+        return Optional.ofNullable(rings.get(ring)).map(SimulatedRingReplica::replica);
+    }
+
+    boolean holds(GroupId group) {
+        return held.containsKey(group) || rings.containsKey(group);
+    }
+
+    /** Its groups and rings. */
+    public Set<GroupId> held() {
+        Set<GroupId> all = new TreeSet<>(held.keySet());
+        all.addAll(rings.keySet());
+        return all;
+    }
+
+    /** Where the messages of peers go. */
+    Mailboxes forPeers() {
+        return forPeers;
+    }
+
+    /** Everything up to a ticket is durable, and nobody was told yet. */
+    void durable(GroupId group, long ticket) {
+        if (held.containsKey(group)) held.get(group).durable(ticket);
+        if (rings.containsKey(group)) rings.get(group).durable(ticket);
+    }
+
+    /** Opens group 1, and the groups and rings of the stored roster. */
+    void begin(Journal journal) throws IOException, JournalCorruptException {
+        host.storage().deleteEnded();
+        journal.registerGroups(roster());
+        Set<GroupId> withHoles = new TreeSet<>();
+        Log log =
+                (group, applied, members) -> {
+                    if (members.isOnlyVoter(host.id())) journal.requireNoHole();
+                    RecoveredState found = journal.recovered(group, applied).withMembers(members);
+                    if (found.hole().isPresent()) withHoles.add(group);
+                    return found;
+                };
+        hold(world, shelf(GroupId.FIRST, StateKind.KEY_VALUE), host.firstMembers(), log);
+        for (KeyspaceLocation home : roster().locations()) open(home, log);
+        host.corruption().recovered(withHoles);
+        if (withHoles.size() > 1) world.hit(Situation.HOLE_UNDER_SEVERAL_GROUPS);
+        if (held.get(GroupId.FIRST).state().directory().version() < roster().version()) {
+            world.hit(Situation.GROUP_OPENED_AHEAD_OF_GROUP_1);
+        }
+    }
+
+    /** A pass has ended. */
+    void look(long nowNanos) {
+        groups.rings().forEach(SimulatedRing::follow);
+        steward.reconcile(nowNanos);
+    }
+
+    @Override
+    public Map<NodeId, String> announcedZones() {
+        return Map.of();
+    }
+
+    @Override
+    public void follow(Directory directory, long epoch) {
+        if (host.isWitness()) groups.directory().requireMatchesModel(host.id(), directory);
+        InvariantViolation.require(
+                directory.version() > wanted.version(), "%s goes back to %s", host.id(), directory);
+        wanted = directory;
+        process.onDisk(process.forceNanos(), this::store);
+    }
+
+    private void store() {
+        host.storage().store(wanted);
+        process.onDisk(process.forceNanos(), this::catchUp);
+    }
+
+    private void catchUp() throws IOException, JournalCorruptException {
+        for (GroupId group : held()) {
+            if (roster().hasEnded(group)) moveOut(group);
+        }
+        host.storage().deleteEnded();
+        for (KeyspaceLocation home : roster().locations()) {
+            if (!holds(home.group())) open(home, this::nothing);
+        }
+        process.passSoon();
+    }
+
+    private RecoveredState nothing(GroupId group, LogId applied, Members members) {
+        if (members.isEmpty() && host.firstMembers().isEmpty())
+            world.hit(Situation.GROUP_OPENED_BY_A_NEWCOMER);
+        return RecoveredState.NOTHING.withMembers(members);
+    }
+
+    private void moveOut(GroupId group) {
+        boolean isRing = rings.containsKey(group);
+        InvariantViolation.require(
+                !host.isWitness()
+                        || (isRing ? groups.ring(group).hasEnded() : groups.of(group).hasEnded()),
+                "%s drops %s, whose keyspace is live",
+                host.id(),
+                group);
+        steward.unregister(group);
+        residents.unregister(group);
+        steward.rings().unregister(group);
+        process.journal().forget(group);
+        if (isRing) rings.remove(group).closed();
+        else held.remove(group).shares().release();
+        host.corruption().repaired(group);
+        world.hit(Situation.GROUP_MOVED_OUT);
+    }
+
+    private void open(KeyspaceLocation home, Log log) throws IOException, JournalCorruptException {
+        // A sole survivor may commit a creation that the true history does not have.
+        if (groups.directory().ever().stream()
+                .noneMatch(made -> made.keyspace().equals(home.keyspace()))) return;
+        switch (home.route()) {
+            case Route.InGroup route -> {
+                StateDirectories shelf = shelf(home.group(), StateKind.KEY_VALUE);
+                if (!InitialState.writeIfAbsent(shelf.live(), home, 0))
+                    throw new IOException("the store takes no writes");
+                Members first = route.firstMembers(host.id(), host.firstMembers());
+                hold(groups.of(home.group()).world(), shelf, first, log);
+            }
+            case Route.OnRing(Ring ring) -> holdRing(home.group(), ring, log);
+        }
+    }
+
+    private StateDirectories shelf(GroupId group, StateKind kind) throws IOException {
+        MemoryStates files = host.storage().states(group).files();
+        return StateDirectories.open(files, files, kind);
+    }
+
+    private void hold(World its, StateDirectories shelf, Members first, Log log)
+            throws IOException, JournalCorruptException {
+        var replica =
+                new SimulatedReplica(
+                        process,
+                        its,
+                        shelf,
+                        state ->
+                                log.after(
+                                        its.group(),
+                                        state.applied(),
+                                        state.members().orElse(first)),
+                        shares.another());
+        held.put(its.group(), replica);
+        residents.register(its.group(), replica);
+        steward.register(its.group(), replica.engine(), replica.state());
+    }
+
+    private void holdRing(GroupId id, Ring ring, Log log)
+            throws IOException, JournalCorruptException {
+        StateDirectories shelf = shelf(id, StateKind.RING);
+        RecoveredState found = log.after(id, RingStore.applied(shelf.live()), Members.NONE);
+        var replica =
+                new SimulatedRingReplica(
+                        process,
+                        groups.ring(id),
+                        ring,
+                        shelf,
+                        found,
+                        ringMemory.another(),
+                        steward.rings());
+        rings.put(id, replica);
+        residents.register(id, replica);
+        steward.rings().register(id, replica);
+    }
+}

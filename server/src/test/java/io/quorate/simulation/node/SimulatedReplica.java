@@ -1,0 +1,301 @@
+package io.quorate.simulation.node;
+
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.Event;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.Store;
+import io.quorate.replica.Replica;
+import io.quorate.replica.ReplicaPorts;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.digest.DigestEvent;
+import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.replica.node.GroupBudgets;
+import io.quorate.replica.snapshot.SnapshotEvent;
+import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateWorker;
+import io.quorate.replica.watch.WatchHub;
+import io.quorate.simulation.check.CorruptionVerdictCheck;
+import io.quorate.simulation.world.EngineEventCoverage;
+import io.quorate.simulation.world.Situation;
+import io.quorate.simulation.world.SnapshotCoverage;
+import io.quorate.simulation.world.Trace;
+import io.quorate.simulation.world.World;
+
+import java.io.IOException;
+import java.util.Queue;
+import java.util.SplittableRandom;
+
+/**
+ * One group in one incarnation of a node: the production replica, engine and state machine, with
+ * the checks of the group on all their ports.
+ */
+public final class SimulatedReplica
+        implements GroupReplica, ReplicaMailbox, JournalPort, Outbox, ReplicaObserver {
+
+    /** Finds what an engine begins with, behind a state. */
+    interface Log {
+        RecoveredState after(KeyValueMachine state) throws IOException, JournalCorruptException;
+    }
+
+    private final SimulatedProcess process;
+    private final SimulatedHost host;
+    private final World world;
+    private final CorruptionVerdictCheck verdictCheck;
+    private final SimulatedStateDirectories disk;
+    private final StateDirectories shelf;
+    private final GroupBudgets shares;
+    private final StateWorker states;
+    private final KeyValueMachine state;
+    private final RecoveredState recovered;
+    private final Engine engine;
+    private final WatchHub watches;
+    private final Replica replica;
+    private final boolean isWitness;
+    private boolean losesChanges;
+
+    SimulatedReplica(
+            SimulatedProcess process,
+            World world,
+            StateDirectories shelf,
+            Log log,
+            GroupBudgets shares)
+            throws IOException, JournalCorruptException {
+        this.process = process;
+        this.world = world;
+        this.shelf = shelf;
+        this.shares = shares;
+        host = process.host();
+        verdictCheck = new CorruptionVerdictCheck(host, world);
+        isWitness = host.isWitness();
+        disk = host.storage().states(world.group());
+        disk.opened(shelf);
+        state = new KeyValueMachine(shelf.live(), shares.cache());
+        recovered = log.after(state);
+        if (isWitness) world.invariants().recovered(host.index(), recovered);
+        states = new StateWorker(shelf, new SimulatedStateWorker(process), this::post);
+        SplittableRandom random =
+                world.randomness().of("engine", host.index() * 1_000 + host.life());
+        engine =
+                ObservedEngine.of(
+                        host,
+                        world,
+                        EngineFactory.create(
+                                world.invariants().kind(),
+                                NodeSettings.of(host, world),
+                                host.id(),
+                                recovered,
+                                random,
+                                shares.log()));
+        var reads =
+                new SimulatedReadPool(
+                        process, this, () -> world.hit(Situation.WATCH_READ_THE_STORE));
+        watches = new WatchHub(state, reads, world.swarm().watches(), shares.watches());
+        var ports =
+                new ReplicaPorts(
+                        this, this, this::flushStore, states, states, states, this, watches);
+        replica =
+                new Replica(
+                        host.id(),
+                        world.group(),
+                        engine,
+                        state,
+                        ports,
+                        world.swarm().limits(),
+                        shares.quotas());
+    }
+
+    GroupBudgets shares() {
+        return shares;
+    }
+
+    public RecoveredState recovered() {
+        return recovered;
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    public WatchHub watches() {
+        return watches;
+    }
+
+    public KeyValueMachine state() {
+        return state;
+    }
+
+    public Store store() {
+        return shelf.live();
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        return replica.status();
+    }
+
+    @Override
+    public void post(ReplicaInput arrival) {
+        process.post(world.group(), arrival);
+    }
+
+    /** Changes of the membership that still wait in the mailbox are lost. */
+    public void forgetChanges() {
+        losesChanges = true;
+    }
+
+    /** Changes that come from now on are not lost. */
+    public void takeChanges() {
+        losesChanges = false;
+    }
+
+    @Override
+    public void turn(long now, Queue<ReplicaInput> arrivals) {
+        if (losesChanges) arrivals.removeIf(arrival -> arrival instanceof ReplicaInput.Change);
+        replica.turn(now, arrivals);
+        ReplicaStatus status = replica.status();
+        if (isWitness) {
+            world.historyCheck().applied(status.revision());
+            world.history().held(status.revision());
+            world.invariants().onTurnEnded(host.index(), status);
+        } else if (host.ties().isSecond()) {
+            process.entrance().requireHarmless(status);
+        }
+        world.event("turn", host.index(), Trace.fingerprint(status), status);
+    }
+
+    @Override
+    public long wakeNanos() {
+        return replica.wakeNanos();
+    }
+
+    @Override
+    public boolean leads() {
+        return replica.leads();
+    }
+
+    @Override
+    public int requestsInFlight() {
+        return replica.requestsInFlight();
+    }
+
+    @Override
+    public void refuse(ReplicaInput.Request request) {
+        replica.refuse(request);
+    }
+
+    /** Everything up to a ticket is durable, and nobody was told yet. */
+    void durable(long ticket) {
+        if (isWitness) world.invariants().durable(host.index(), ticket);
+        world.event("durable", host.index(), ticket, ticket);
+    }
+
+    @Override
+    public void connect(Members members) {
+        if (world.group().isFirst()) process.entrance().members(members);
+    }
+
+    @Override
+    public void send(GroupId group, NodeId to, PeerMessage message) {
+        if (!process.entrance().takesPart() || host.survival().isPresent()) return;
+        host.crashPoint();
+        world.invariants().onSend(host.index(), to, message);
+        process.send(group, to, message);
+    }
+
+    /** The process sends for all groups together, when the pass ends. */
+    @Override
+    public void flush() {}
+
+    @Override
+    public void persist(GroupId group, Effect.Persist persist) {
+        host.crashPoint();
+        world.event("persists", host.index(), persist.ticket(), persist);
+        process.durability().persist(group, persist);
+    }
+
+    @Override
+    public void fetch(GroupId group, Effect.FetchEntries fetch) {
+        host.crashPoint();
+        process.durability().fetch(group, fetch);
+    }
+
+    @Override
+    public void release(GroupId group, long index) {
+        host.crashPoint();
+        InvariantViolation.require(
+                index <= shelf.durableApplied().index(),
+                "%s gives up entries up to %d, but only %s would be applied after a crash",
+                host.id(),
+                index,
+                shelf.durableApplied());
+        world.hit(Situation.JOURNAL_COMPACTED);
+        process.durability().release(group, index);
+    }
+
+    private void flushStore(long index) {
+        host.crashPoint();
+        states.flushUpTo(index);
+    }
+
+    @Override
+    public void snapshot(SnapshotEvent event) {
+        host.crashPoint();
+        world.event("notes", host.index(), event.getClass().getSimpleName().hashCode(), event);
+        SnapshotCoverage.hit(world, event);
+        if (event instanceof SnapshotEvent.Installed) verdictCheck.installed();
+    }
+
+    @Override
+    public void digest(DigestEvent event) {
+        host.crashPoint();
+        verdictCheck.onEvent(event);
+    }
+
+    public CorruptionVerdictCheck verdictCheck() {
+        return verdictCheck;
+    }
+
+    /** A caller is shown the state. */
+    public void shown() {
+        verdictCheck.onServed();
+    }
+
+    @Override
+    public void event(Event event) {
+        host.crashPoint();
+        world.event("notes", host.index(), event.getClass().getSimpleName().hashCode(), event);
+        EngineEventCoverage.hit(world, host, event);
+    }
+
+    @Override
+    public void applied(int entries, long appliedIndex) {
+        if (isWitness && !disk.wasCorrupt()) {
+            world.history().comesTo(host.id().name(), appliedIndex, state.digest());
+        }
+        host.crashPoint();
+    }
+
+    @Override
+    public void storeStalled() {
+        world.hit(Situation.STORE_STALLED);
+    }
+
+    @Override
+    public void failed(Failure failure, int requests) {
+        host.crashPoint();
+    }
+}
