@@ -63,7 +63,7 @@
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- The quick tier, by JUnit's tags. The profiles below choose the others; docs/testing.md. -->
+    <!-- The quick tier, by JUnit's tags. The profiles below choose the others; docs/internals/testing.md. -->
     <unit.tags>!slow</unit.tags>
     <process.tags>smoke</process.tags>
 
@@ -344,7 +344,7 @@
         <format.skip>false</format.skip>
       </properties>
     </profile>
-    <!-- The simulator alone: mvn -pl server -am test -Psim -Dsim.seeds=N; docs/simulator.md. -->
+    <!-- The simulator alone: mvn -pl server -am test -Psim -Dsim.seeds=N; docs/internals/simulator.md. -->
     <profile>
       <id>sim</id>
       <properties>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the transcripts of docs/sessions.md, and prints the page with what they printed. See --help.
+# Runs the transcripts of docs/users/sessions.md, and prints the page with what they printed. See --help.
 set -u
 
 usage() {
@@ -16,7 +16,7 @@ TEXT
 }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
-page=$here/../../docs/sessions.md
+page=$here/../../docs/users/sessions.md
 home=$here/../target/quorate
 write=no port=7100
 while (($#)); do

@@ -1,4 +1,4 @@
-# What calls for somebody. Each alert is explained in docs/metrics.md, and each has its cases in
+# What calls for somebody. Each alert is explained in docs/operators/metrics.md, and each has its cases in
 # alerts-test.yml: promtool test rules alerts-test.yml
 # The job may have any name. The members of a cluster share their labels job and namespace.
 groups:

@@ -24,14 +24,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code docs/kvctl.md} shows each command's JSON, and scripts rely on it: every command of its
- * console blocks is done, in order, and prints what the page says; what only a real node serves is
- * in blocks of their own, which are tested with one. To show another command, add a line {@code $
- * kvctl ...} to the page and run this with {@code -Dkvctl.guide.write=true}.
+ * {@code docs/users/kvctl.md} shows each command's JSON, and scripts rely on it: every command of
+ * its console blocks is done, in order, and prints what the page says; what only a real node serves
+ * is in blocks of their own, which are tested with one. To show another command, add a line {@code
+ * $ kvctl ...} to the page and run this with {@code -Dkvctl.guide.write=true}.
  */
 final class JsonGuideTest {
 
-    private static final Path PAGE = Path.of("../docs/kvctl.md");
+    private static final Path PAGE = Path.of("../docs/users/kvctl.md");
 
     /** They print no JSON. */
     private static final Set<String> NO_JSON = Set.of("playground", "completion", "shell");

@@ -73,7 +73,7 @@ final class SnapshotCoordinator
 
     private static final String DIVERGED =
             "the members' data differs, and the operator has not chosen this node's: see 'End a"
-                    + " division' in docs/digest.md";
+                    + " division' in docs/operators/corruption.md";
 
     private final GroupId group;
     private final ReplicaPorts ports;

@@ -46,7 +46,7 @@ class ManualTest {
 
     /** Otherwise their commands would not be checked. */
     @ParameterizedTest
-    @ValueSource(strings = {"operating.md", "digest.md"})
+    @ValueSource(strings = {"operating.md", "operators/corruption.md"})
     void theCommandsOfAPageAreRead(String page) throws IOException {
         int found = MarkdownPage.read(TREE.resolve("docs").resolve(page)).commands().size();
         assertTrue(found > 2, () -> "only " + found);
@@ -111,7 +111,7 @@ class ManualTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> root = Files.list(TREE);
-                Stream<Path> docs = Files.list(TREE.resolve("docs"))) {
+                Stream<Path> docs = Files.walk(TREE.resolve("docs"))) {
             return Stream.concat(root, docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()

@@ -22,8 +22,7 @@ record MarkdownPage(Path file, List<String> lines) {
     }
 
     String name() {
-        Path directory = file.getParent().getFileName();
-        return (directory.endsWith("docs") ? "docs/" : "") + file.getFileName();
+        return file.getFileName().toString();
     }
 
     /** The anchors of the headings, as GitHub makes them. */

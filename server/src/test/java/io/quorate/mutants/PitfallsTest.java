@@ -29,7 +29,7 @@ class PitfallsTest {
     /** For each pitfall, the tests and planted bugs that cover it. */
     private static Map<Long, String> rows() throws IOException {
         var rows = new TreeMap<Long, String>();
-        for (String line : Files.readAllLines(Mutant.TREE.resolve("docs/pitfalls.md"))) {
+        for (String line : Files.readAllLines(Mutant.TREE.resolve("docs/internals/pitfalls.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) rows.put(Long.parseLong(row.group(1)), row.group(2));
         }

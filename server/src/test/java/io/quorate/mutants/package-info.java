@@ -4,7 +4,7 @@
  * changes the source tree.
  *
  * <p>Start reading at {@link io.quorate.mutants.Mutants}, which plants all of them on request
- * ({@code docs/planted-bugs.md}). Every build plants a few; {@code PatchesTest} checks that all
- * patches apply and that each has been found.
+ * ({@code docs/internals/planted-bugs.md}). Every build plants a few; {@code PatchesTest} checks
+ * that all patches apply and that each has been found.
  */
 package io.quorate.mutants;

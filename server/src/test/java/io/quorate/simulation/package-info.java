@@ -6,9 +6,9 @@
  *
  * <p>Start reading at {@link io.quorate.simulation.Simulation#run}. {@code SwarmConfig} is what a
  * seed chooses, {@code Nemesis} injects the faults, {@code Invariants} must hold after every event,
- * and {@code FinalPhase} checks what must happen once the faults end. {@code docs/simulator.md} has
- * the commands. This package must not know threads, files or sockets; only {@code CampaignRunner}
- * runs many seeds.
+ * and {@code FinalPhase} checks what must happen once the faults end. {@code
+ * docs/internals/simulator.md} has the commands. This package must not know threads, files or
+ * sockets; only {@code CampaignRunner} runs many seeds.
  *
  * <p>The subpackages are {@code world} (time, network and groups), {@code node} (hosts and
  * processes), {@code fault} (faults and operators), {@code client} (connections and calls), {@code

@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.concurrent.Flow;
 
 /**
- * The examples of docs/client-reference.md compile, run, and are the ones that stand there, in
- * order.
+ * The examples of docs/users/client-reference.md compile, run, and are the ones that stand there,
+ * in order.
  */
 final class ClientGuideTest {
 
@@ -201,7 +201,7 @@ final class ClientGuideTest {
                 Files.readString(Path.of("src/test/java/io/quorate/client/ClientGuideTest.java"));
         List<String> compiled = between(source, "// begin\n", "// end\n");
         assertEquals(7, compiled.size());
-        String guide = Files.readString(Path.of("../../docs/client-reference.md"));
+        String guide = Files.readString(Path.of("../../docs/users/client-reference.md"));
         assertEquals(compiled, between(guide, "```java\n", "```\n"));
     }
 

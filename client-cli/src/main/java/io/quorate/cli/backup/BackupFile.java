@@ -22,8 +22,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file of a backup; {@code docs/snapshots.md} has the bytes. A head is followed by one part for
- * each group: a manifest, and the files that it lists. Version 1 has only the part of group 1.
+ * The file of a backup; {@code docs/operators/snapshots.md} has the bytes. A head is followed by
+ * one part for each group: a manifest, and the files that it lists. Version 1 has only the part of
+ * group 1.
  */
 final class BackupFile {
 

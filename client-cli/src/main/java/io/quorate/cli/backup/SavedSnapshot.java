@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The manifest of one group's snapshot. {@code docs/snapshots.md} has its bytes.
+ * The manifest of one group's snapshot. {@code docs/operators/snapshots.md} has its bytes.
  *
  * @param term of the last entry that the state has applied
  * @param index of that entry

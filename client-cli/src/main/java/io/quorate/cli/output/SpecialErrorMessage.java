@@ -21,7 +21,7 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             Reason.UNSUPPORTED,
                             "quorum keyspace",
                             "the member does not support this request",
-                            "See docs/quorum.md"),
+                            "See docs/users/quorum.md"),
                     new SpecialErrorMessage(
                             Reason.UNSUPPORTED,
                             "the lock of the fence",

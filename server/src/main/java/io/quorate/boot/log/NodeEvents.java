@@ -231,7 +231,7 @@ public final class NodeEvents implements ReplicaObserver {
                 log.error(
                         "members have different data index={} and no majority agrees: the cluster"
                                 + " takes no writes. Run 'kvctl digest', and see 'End a division'"
-                                + " in docs/digest.md",
+                                + " in docs/operators/corruption.md",
                         index);
             }
         }

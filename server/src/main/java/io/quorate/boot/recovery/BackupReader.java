@@ -25,8 +25,8 @@ import java.util.Optional;
 
 /**
  * Reads a backup file from {@code kvctl snapshot save}. It has a header, and one part for each
- * group, which is a manifest and the files that it lists. {@code docs/snapshots.md} describes the
- * format. It is read once, from beginning to end.
+ * group, which is a manifest and the files that it lists. {@code docs/operators/snapshots.md}
+ * describes the format. It is read once, from beginning to end.
  */
 final class BackupReader implements AutoCloseable {
 

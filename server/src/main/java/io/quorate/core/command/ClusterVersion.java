@@ -13,7 +13,7 @@ package io.quorate.core.command;
  * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is
  * notified of it.
  *
- * <p>{@code docs/storage.md} has the table of what each version brought.
+ * <p>{@code docs/internals/storage.md} has the table of what each version brought.
  */
 public final class ClusterVersion {
 

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /**
  * Encodes commands for the log. A command begins with one byte each for format, kind and flags. Its
  * fields follow: numbers as {@link Varints}, and keys and values after their length. {@code
- * docs/state-machine.md} has the table of kinds.
+ * docs/internals/state-machine.md} has the table of kinds.
  *
  * <p>A node must not skip a command that it does not know. Decoding one throws an {@link
  * InvariantViolation}, which halts the node.

@@ -1,6 +1,7 @@
 /**
  * Replication without a leader, after DeCandia and others, "Dynamo", 2007, with one clock for each
- * replica instead of Merkle trees. docs/quorum-protocol.md explains it. The package knows neither
- * the store nor any encoding. Its public types are in {@code api}. Read {@code RingMachine} first.
+ * replica instead of Merkle trees. docs/internals/quorum-protocol.md explains it. The package knows
+ * neither the store nor any encoding. Its public types are in {@code api}. Read {@code RingMachine}
+ * first.
  */
 package io.quorate.core.dynamo;

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The binary format of the journal. All numbers are little-endian. {@code docs/storage.md} has the
- * tables.
+ * The binary format of the journal. All numbers are little-endian. {@code
+ * docs/internals/storage.md} has the tables.
  *
  * <p>A segment is a header, then batches that begin at multiples of eight bytes, then zeros. A
  * batch is everything that one fsync made durable: a header, records, zeros up to a multiple of

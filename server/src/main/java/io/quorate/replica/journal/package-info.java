@@ -5,7 +5,7 @@
  *
  * <p>This package is synchronous, single-threaded and deterministic. It reaches files through the
  * port {@link io.quorate.replica.journal.Disk}, and knows no thread, no clock and no engine. {@code
- * docs/storage.md} describes the format.
+ * docs/internals/storage.md} describes the format.
  *
  * <p>Start reading at {@link io.quorate.replica.journal.Journal}, then {@link
  * io.quorate.replica.journal.JournalQueue} for the order of work, {@code JournalRecovery} for

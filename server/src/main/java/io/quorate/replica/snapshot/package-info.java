@@ -11,6 +11,6 @@
  * so any member can send it to any other.
  *
  * <p>Start reading at {@link io.quorate.replica.snapshot.SnapshotMessage}. {@code
- * docs/snapshots.md} describes the whole.
+ * docs/operators/snapshots.md} describes the whole.
  */
 package io.quorate.replica.snapshot;

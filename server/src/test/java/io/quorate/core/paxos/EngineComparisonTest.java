@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
 
 /**
  * Both engines under the same conditions, in virtual time. It prints the figures of
- * docs/engines.md.
+ * docs/operators/engines.md.
  */
 class EngineComparisonTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** A server whose journal lost records: docs/raft.md, "A journal with a hole". */
+/** A server whose journal lost records: docs/internals/raft.md, "A journal with a hole". */
 class JournalRepairTest {
 
     /** It promised and acknowledged up to term 4; what is left is the entries 1/1 and 1/2. */

@@ -106,8 +106,8 @@ class QuorumIT {
     @Order(1)
     void thePagesShowWhatHappensOnBothSidesOfAPartition() throws IOException {
         String pages =
-                Files.readString(Path.of("../docs/quorum.md"))
-                        + Files.readString(Path.of("../docs/sessions.md"));
+                Files.readString(Path.of("../docs/users/quorum.md"))
+                        + Files.readString(Path.of("../docs/users/sessions.md"));
         var steps =
                 BLOCK.matcher(pages)
                         .results()

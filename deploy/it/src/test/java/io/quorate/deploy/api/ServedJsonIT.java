@@ -23,15 +23,15 @@ import java.util.regex.Pattern;
 
 /**
  * The JSON of what only a real cluster serves: the commands of the blocks {@code console served} of
- * {@code docs/kvctl.md} are done, in order, by a node that was just started, and print what the
- * page says, but for what is another each time. A command that goes on is ended once it has printed
- * as many lines as stand before its {@code ^C}. To show another, add its lines by hand, of whatever
- * values, and run this with {@code -Dkvctl.guide.write=true}.
+ * {@code docs/users/kvctl.md} are done, in order, by a node that was just started, and print what
+ * the page says, but for what is another each time. A command that goes on is ended once it has
+ * printed as many lines as stand before its {@code ^C}. To show another, add its lines by hand, of
+ * whatever values, and run this with {@code -Dkvctl.guide.write=true}.
  */
 @Timeout(300)
 class ServedJsonIT {
 
-    private static final Path PAGE = Path.of("../docs/kvctl.md");
+    private static final Path PAGE = Path.of("../docs/users/kvctl.md");
     private static final String PROMPT = "$ kvctl ";
     private static final String INTERRUPTED = "^C";
     private static final Duration DEADLINE = Duration.ofSeconds(60);

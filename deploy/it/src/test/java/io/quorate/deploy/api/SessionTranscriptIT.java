@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 @RunsAlone
 class SessionTranscriptIT {
 
-    private static final Path PAGE = Path.of("../docs/sessions.md");
+    private static final Path PAGE = Path.of("../docs/users/sessions.md");
 
     /** Far more than an answer takes in a test that runs alone. Three commands wait it out. */
     private static final String TIMEOUT = "7s";

@@ -79,7 +79,7 @@ class MovingDataIT {
         etcd.ctl("put user/18 Grace", "");
         etcd.ctl("put service/web 10.0.0.7:80 --lease=" + etcd.lease(), "");
         String page =
-                Files.readString(Path.of("../docs/moving-data.md"))
+                Files.readString(Path.of("../docs/users/moving-data.md"))
                         .replace("127.0.0.1:2379", etcd.address());
         String varying = "in [\\d.]+ s \\(\\d+/s\\)|revision \\d+";
         assertEquals(7, Transcripts.check(page, FILES, cluster.endpoints(), varying));

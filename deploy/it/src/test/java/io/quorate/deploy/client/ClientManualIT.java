@@ -49,8 +49,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The examples of docs/client.md compile, run on a cluster of the test kit, and are the ones that
- * stand there, in order.
+ * The examples of docs/users/client.md compile, run on a cluster of the test kit, and are the ones
+ * that stand there, in order.
  */
 @Timeout(240)
 final class ClientManualIT {
@@ -263,7 +263,7 @@ final class ClientManualIT {
         List<String> compiled =
                 between(Files.readString(project.resolve(here)), "// begin\n", "// end\n");
         assertEquals(7, compiled.size());
-        String manual = Files.readString(project.resolve("docs/client.md"));
+        String manual = Files.readString(project.resolve("docs/users/client.md"));
         assertEquals(compiled, between(manual, "```java\n", "```\n"));
     }
 

@@ -17,7 +17,10 @@ import java.util.Arrays;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 
-/** A program that is a module uses the Java client, with the options that docs/client.md names. */
+/**
+ * A program that is a module uses the Java client, with the options that docs/users/client.md
+ * names.
+ */
 @Timeout(240)
 final class ClientModuleIT {
 

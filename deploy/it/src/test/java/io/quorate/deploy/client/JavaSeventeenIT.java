@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A service on Java 17 runs the examples of docs/client.md, and some of other pages, against a
- * cluster. It compiles the others too, unless they need another library. Where no Java 17 is
+ * A service on Java 17 runs the examples of docs/users/client.md, and some of other pages, against
+ * a cluster. It compiles the others too, unless they need another library. Where no Java 17 is
  * installed, the program is compiled for it all the same and runs on the Java of the build. {@code
  * -Dquorate.client.jdk=DIRECTORY} names another Java.
  */
@@ -174,7 +174,8 @@ final class JavaSeventeenIT {
     private static List<String> examples() throws IOException {
         List<String> examples = new ArrayList<>();
         for (String page : PAGES) {
-            String text = Files.readString(Distribution.project().resolve("docs").resolve(page));
+            String text =
+                    Files.readString(Distribution.project().resolve("docs/users").resolve(page));
             String[] parts = text.split("```java\n");
             for (int i = 1; i < parts.length; i++) examples.add(parts[i].split("```")[0]);
         }

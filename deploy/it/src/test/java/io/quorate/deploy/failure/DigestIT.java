@@ -79,7 +79,8 @@ class DigestIT {
     }
 
     /**
-     * As docs/digest.md tells operators: of two members that differ, the third says who is wrong.
+     * As docs/operators/corruption.md tells operators: of two members that differ, the third says
+     * who is wrong.
      */
     @Test
     @Timeout(600)

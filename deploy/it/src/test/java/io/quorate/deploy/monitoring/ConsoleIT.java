@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The console of a real node in a real browser, while its cluster has trouble. It leaves pictures
- * of it in {@code target/console}: those of docs/console.md are made with {@code
+ * of it in {@code target/console}: those of docs/operators/console.md are made with {@code
  * -Dquorate.moments=110}.
  */
 class ConsoleIT {

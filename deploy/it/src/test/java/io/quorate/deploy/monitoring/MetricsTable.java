@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What docs/metrics.md says of metrics and alerts, and what a scrape has. */
+/** What docs/operators/metrics.md says of metrics and alerts, and what a scrape has. */
 final class MetricsTable {
 
-    private static final Path PAGE = Distribution.project().resolve("docs/metrics.md");
+    private static final Path PAGE = Distribution.project().resolve("docs/operators/metrics.md");
     private static final Pattern METRIC =
             Pattern.compile(
                     "^\\| `([a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\| [^|]+ \\| ([^|]*)\\|$",

@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
-/** Every kind of keyspace survives what operators do. docs/testing.md has the properties. */
+/**
+ * Every kind of keyspace survives what operators do. docs/internals/testing.md has the properties.
+ */
 class OperationsIT {
 
     private static final long FIRST_SEED = Long.getLong("quorate.seed", 1);

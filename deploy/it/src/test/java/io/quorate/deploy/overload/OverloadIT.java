@@ -17,7 +17,7 @@ import java.util.Random;
 /**
  * Three members with the memory that they are shipped with, under far more than they can take:
  * hundreds of clients with many calls each. None ends, each refusal is typed, and once all is over
- * nothing is left of it. {@code docs/testing.md} has the command of a longer run.
+ * nothing is left of it. {@code docs/internals/testing.md} has the command of a longer run.
  */
 @RunsAlone
 class OverloadIT {

@@ -17,7 +17,7 @@ import java.util.Random;
 /**
  * Random valid requests of every method that clients can call, to real members with the memory that
  * they have by default: none ends, each refusal is typed, and no entry keeps the others waiting.
- * {@code docs/testing.md} has the command of a longer run.
+ * {@code docs/internals/testing.md} has the command of a longer run.
  */
 class RandomRequestsIT {
 
