@@ -1,8 +1,6 @@
 package io.quorate.simulation.node;
 
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
-import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
@@ -15,7 +13,6 @@ import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
-import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
@@ -44,7 +41,7 @@ import java.util.SplittableRandom;
  * the checks of the group on all their ports.
  */
 public final class SimulatedReplica
-        implements GroupReplica, ReplicaMailbox, JournalPort, Outbox, ReplicaObserver {
+        implements GroupReplica, ReplicaMailbox, Outbox, ReplicaObserver {
 
     /** Finds what an engine begins with, behind a state. */
     interface Log {
@@ -104,9 +101,16 @@ public final class SimulatedReplica
                 new SimulatedReadPool(
                         process, this, () -> world.hit(Situation.WATCH_READ_THE_STORE));
         watches = new WatchHub(state, reads, world.swarm().watches(), shares.watches());
+        var journal =
+                new CheckedJournal(
+                        process,
+                        world,
+                        shelf,
+                        _ -> {},
+                        () -> world.hit(Situation.JOURNAL_COMPACTED));
         var ports =
                 new ReplicaPorts(
-                        this, this, this::flushStore, states, states, states, this, watches);
+                        journal, this, this::flushStore, states, states, states, this, watches);
         replica =
                 new Replica(
                         host.id(),
@@ -219,32 +223,6 @@ public final class SimulatedReplica
     /** The process sends for all groups together, when the pass ends. */
     @Override
     public void flush() {}
-
-    @Override
-    public void persist(GroupId group, Effect.Persist persist) {
-        host.crashPoint();
-        world.event("persists", host.index(), persist.ticket(), persist);
-        process.durability().persist(group, persist);
-    }
-
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
-        host.crashPoint();
-        process.durability().fetch(group, fetch);
-    }
-
-    @Override
-    public void release(GroupId group, long index) {
-        host.crashPoint();
-        InvariantViolation.require(
-                index <= shelf.durableApplied().index(),
-                "%s gives up entries up to %d, but only %s would be applied after a crash",
-                host.id(),
-                index,
-                shelf.durableApplied());
-        world.hit(Situation.JOURNAL_COMPACTED);
-        process.durability().release(group, index);
-    }
 
     private void flushStore(long index) {
         host.crashPoint();

@@ -1,6 +1,5 @@
 package io.quorate.simulation.node;
 
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.RingEnvelope;
@@ -12,7 +11,6 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.replica.api.GroupReplica;
-import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.dynamo.RingPorts;
@@ -29,7 +27,7 @@ import java.util.Queue;
 /**
  * One ring in one incarnation of a node: the production replica, with the checks on all its ports.
  */
-final class SimulatedRingReplica implements GroupReplica, JournalPort, Outbox {
+final class SimulatedRingReplica implements GroupReplica, Outbox {
 
     private final SimulatedProcess process;
     private final SimulatedHost host;
@@ -63,9 +61,10 @@ final class SimulatedRingReplica implements GroupReplica, JournalPort, Outbox {
                         shelf,
                         new SimulatedStateWorker(process),
                         arrival -> process.post(ring.id(), arrival));
+        var journal = new CheckedJournal(process, world, shelf, this::submitted, () -> {});
         var ports =
                 new RingPorts(
-                        this,
+                        journal,
                         this,
                         states,
                         change -> rings.requestChange(ring.id(), change),
@@ -130,31 +129,10 @@ final class SimulatedRingReplica implements GroupReplica, JournalPort, Outbox {
         world.event("durable", host.index(), ticket, ticket);
     }
 
-    @Override
-    public void persist(GroupId group, Effect.Persist persist) {
-        host.crashPoint();
-        world.event("persists", host.index(), persist.ticket(), persist);
+    private void submitted(Effect.Persist persist) {
         if (persist.records().contains(new JournalRecord.Repaired()))
             repairedTicket = persist.ticket();
         ring.checks().submitted(node, persist);
-        process.durability().persist(group, persist);
-    }
-
-    @Override
-    public void fetch(GroupId group, Effect.FetchEntries fetch) {
-        host.crashPoint();
-        process.durability().fetch(group, fetch);
-    }
-
-    @Override
-    public void release(GroupId group, long index) {
-        host.crashPoint();
-        InvariantViolation.require(
-                index <= shelf.durableApplied().index(),
-                "%s gives up entries of %s that its store would lose",
-                host.id(),
-                group);
-        process.durability().release(group, index);
     }
 
     @Override
