@@ -1,6 +1,7 @@
 package io.quorate.replica;
 
 import io.quorate.core.Alarm;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
 import io.quorate.core.command.Outcome;
@@ -23,6 +24,7 @@ import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.digest.CorruptionChecker;
+import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.digest.DigestMessage;
 import io.quorate.replica.history.AutoCompactor;
 import io.quorate.replica.history.HistoryPurger;
@@ -47,6 +49,7 @@ public final class Replica implements GroupReplica {
     /** A member with more committed entries than this to apply would be slow to begin leading. */
     private static final long BEHIND_ENTRIES = 10_000;
 
+    private final GroupId group;
     private final Engine engine;
     private final EngineView engineView;
     private final KeyValueMachine state;
@@ -69,7 +72,7 @@ public final class Replica implements GroupReplica {
     private final DivergenceResolver divergence;
     private final CorruptionChecker corruptionChecker;
     private final AdmissionControl admission;
-    private final EffectDispatcher effects;
+    private final DeferredSends deferredSends = new DeferredSends();
     private final List<Timed> timed;
 
     private Members connected;
@@ -85,6 +88,7 @@ public final class Replica implements GroupReplica {
             ReplicaPorts ports,
             ReplicaLimits limits,
             NodeQuotas quotas) {
+        this.group = group;
         this.engine = engine;
         this.engineView = engine.view();
         this.state = state;
@@ -105,15 +109,6 @@ public final class Replica implements GroupReplica {
                         group, ports, limits, quotas, engine, this.new SnapshotActions());
         this.trimmer =
                 new JournalTrimmer(group, ports.journal(), ports.flusher(), limits, snapshots);
-        var corruptionActions =
-                new CorruptionActions(
-                        group,
-                        ports,
-                        writes,
-                        snapshots,
-                        state,
-                        this::stopServing,
-                        this::resumeServing);
         this.corruptionChecker =
                 new CorruptionChecker(
                         self,
@@ -123,21 +118,8 @@ public final class Replica implements GroupReplica {
                         limits.digests(),
                         quotas.scrubs(),
                         quotas.scans(),
-                        corruptionActions);
+                        this.new CorruptionActions());
         this.admission = new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker);
-        this.effects =
-                new EffectDispatcher(
-                        group,
-                        engineView,
-                        ports,
-                        new DeferredSends(),
-                        applier,
-                        writes,
-                        reads,
-                        changes,
-                        readServer,
-                        snapshots,
-                        trimmer);
         this.health =
                 new HealthReports(
                         self, engineView, (to, report) -> ports.outbox().send(group, to, report));
@@ -240,7 +222,6 @@ public final class Replica implements GroupReplica {
         if (!engineView.leads()) leaderHealth.follows(nowNanos);
         ports.watches().tick(nowNanos, engineView.leader().isPresent());
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
-            versionUpgrader.observe(next);
             handle(next);
         }
         writes.propose(nowNanos, admission.whyNotPropose()).ifPresent(this::step);
@@ -275,19 +256,14 @@ public final class Replica implements GroupReplica {
 
     private void handle(ReplicaInput input) {
         switch (input) {
-            case ReplicaInput.Write write -> {
-                Optional<Failure> error = admission.whyNotWrite();
-                if (error.isPresent()) write.callback().failed(error.get());
-                else writes.enqueue(write);
-            }
-            case ReplicaInput.ReadRequest read -> {
-                if (applyDelay.end()) apply();
-                Optional<Failure> error = admission.whyNotRead();
-                if (error.isPresent()) read.callback().failed(error.get());
-                else reads.submit(nowNanos, read);
-            }
-            case ReplicaInput.Change change -> change(change);
-            case ReplicaInput.Transfer transfer -> transfer(transfer);
+            case ReplicaInput.Common common -> handleCommon(common);
+            case ReplicaInput.ForGroup own -> handleForGroup(own);
+            case ReplicaInput.ForRing other -> other.discard();
+        }
+    }
+
+    private void handleCommon(ReplicaInput.Common input) {
+        switch (input) {
             case ReplicaInput.Tick _ -> tick();
             case ReplicaInput.FromPeer peer -> {
                 switch (peer.message()) {
@@ -301,26 +277,18 @@ public final class Replica implements GroupReplica {
                     case PeerMessage message -> step(new Input.Received(peer.from(), message));
                 }
             }
-            case ReplicaInput.FromSnapshotStore stored ->
-                    snapshots.handle(nowNanos, stored.callback());
-            case ReplicaInput.Scrubbed of ->
-                    corruptionChecker.read(nowNanos, of.scan(), of.progress());
-            case ReplicaInput.CheckDigests check ->
-                    corruptionChecker.awaitComparison(
-                            status -> check.callback().compared(status, readServer.position()));
             case ReplicaInput.PeerConnected met -> {
+                versionUpgrader.connected(met);
                 health.connected(met);
                 step(new Input.NodeIdentified(met.node(), met.incarnation()));
             }
-            case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
-            case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
             case ReplicaInput.PeerClosed closed -> {
+                versionUpgrader.disconnected(closed.peer());
                 health.disconnected(closed.peer());
                 step(new Input.ConnectionClosed(closed.peer()));
             }
-            case ReplicaInput.Liveness _ -> {} // Engines have their own timeouts.
             case ReplicaInput.Persisted persisted -> {
-                effects.durable(persisted.ticket());
+                deferredSends.durable(persisted.ticket(), this::send);
                 step(new Input.Persisted(persisted.ticket()));
             }
             case ReplicaInput.Fetched fetched ->
@@ -335,9 +303,34 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.Drain _ -> leaderHealth.stopping();
             case ReplicaInput.JournalBacklog old -> trimmer.trimBacklog(old.backlog());
             case ReplicaInput.Flushed flushed -> trimmer.flushed(flushed.durableApplied());
-            case ReplicaInput.RingCall call -> call.refuse(new Failure.NoState());
-            case ReplicaInput.RingUpdate _ -> {}
             case ReplicaInput.Stop _ -> stop();
+        }
+    }
+
+    private void handleForGroup(ReplicaInput.ForGroup input) {
+        switch (input) {
+            case ReplicaInput.Write write -> {
+                Optional<Failure> error = admission.whyNotWrite();
+                if (error.isPresent()) write.callback().failed(error.get());
+                else writes.enqueue(write);
+            }
+            case ReplicaInput.ReadRequest read -> {
+                if (applyDelay.end()) apply();
+                Optional<Failure> error = admission.whyNotRead();
+                if (error.isPresent()) read.callback().failed(error.get());
+                else reads.submit(nowNanos, read);
+            }
+            case ReplicaInput.Change change -> change(change);
+            case ReplicaInput.Transfer transfer -> transfer(transfer);
+            case ReplicaInput.FromSnapshotStore stored ->
+                    snapshots.handle(nowNanos, stored.callback());
+            case ReplicaInput.Scrubbed of ->
+                    corruptionChecker.read(nowNanos, of.scan(), of.progress());
+            case ReplicaInput.CheckDigests check ->
+                    corruptionChecker.awaitComparison(
+                            status -> check.callback().compared(status, readServer.position()));
+            case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
+            case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
         }
     }
 
@@ -399,7 +392,40 @@ public final class Replica implements GroupReplica {
     }
 
     private void step(Input input) {
-        for (Effect effect : engine.step(nowNanos, input)) effects.execute(nowNanos, effect);
+        for (Effect effect : engine.step(nowNanos, input)) execute(effect);
+    }
+
+    private void execute(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> ports.outbox().send(group, send.to(), send.message());
+            case Effect.SendOnceDurable deferred -> deferredSends.add(deferred, this::send);
+            case Effect.Persist persist -> ports.journal().persist(group, persist);
+            case Effect.Apply apply -> applier.commit(apply.entries());
+            case Effect.Placed placed -> writes.accepted(placed.first(), placed.requests());
+            case Effect.LeadershipEnded _ -> {
+                writes.leadershipEnded(nowNanos);
+                changes.abandonMemberships(new Failure.OutcomeUnknown("the leader stepped down"));
+            }
+            case Effect.RefuseProposals refuse ->
+                    writes.refused(refuse.requests(), Failure.of(refuse.refusal()));
+            case Effect.Reconfigured done ->
+                    changes.done(done.request(), readServer.position(), engineView.leader());
+            case Effect.Transferred done ->
+                    changes.done(done.request(), readServer.position(), Optional.of(done.leader()));
+            case Effect.RefuseRequest refuse ->
+                    changes.refused(refuse.request(), Failure.of(refuse.refusal()));
+            case Effect.ServeRead serve -> reads.confirmed(serve.ticket(), serve.index());
+            case Effect.RefuseRead refuse ->
+                    reads.refused(refuse.ticket(), Failure.of(refuse.refusal()));
+            case Effect.FetchEntries fetch -> ports.journal().fetch(group, fetch);
+            case Effect.SendSnapshot send -> snapshots.begin(nowNanos, send.to());
+            case Effect.Released released -> trimmer.released(released.index());
+            case Effect.Note note -> ports.observer().event(note.event());
+        }
+    }
+
+    private void send(Effect.SendOnceDurable deferred) {
+        ports.outbox().send(group, deferred.to(), deferred.message());
     }
 
     /**
@@ -502,13 +528,53 @@ public final class Replica implements GroupReplica {
         }
     }
 
-    /** Quarantines the state: it is not served until it is replaced or found healthy. */
-    private void stopServing() {
-        leaderHealth.markCorrupt();
-        reads.refuseAll(new Failure.StateCorrupt());
-        ports.watches().quarantined();
-        snapshots.stopSending();
-        abandon(new Failure.OutcomeUnknown("this member's data is wrong"));
+    /** What the replica does for the corruption checker. */
+    private final class CorruptionActions implements CorruptionChecker.Owner {
+
+        @Override
+        public void send(NodeId to, DigestMessage message) {
+            ports.outbox().send(group, to, message);
+        }
+
+        @Override
+        public void propose(Bytes command, Runnable onDone) {
+            writes.enqueue(command, onDone);
+        }
+
+        @Override
+        public void requestState(NodeId member) {
+            snapshots.requestState(member, state.applied().index());
+        }
+
+        @Override
+        public long initialSnapshotIndex() {
+            return ports.snapshots().initialSnapshotIndex();
+        }
+
+        @Override
+        public boolean isReceiving() {
+            return snapshots.isReceiving();
+        }
+
+        /** The state is not served until it is replaced or found healthy. */
+        @Override
+        public void quarantined() {
+            leaderHealth.markCorrupt();
+            reads.refuseAll(new Failure.StateCorrupt());
+            ports.watches().quarantined();
+            snapshots.stopSending();
+            abandon(new Failure.OutcomeUnknown("this member's data is wrong"));
+        }
+
+        @Override
+        public void cleared() {
+            resumeServing();
+        }
+
+        @Override
+        public void event(DigestEvent event) {
+            ports.observer().digest(event);
+        }
     }
 
     private void resumeServing() {

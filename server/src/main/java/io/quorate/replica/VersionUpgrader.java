@@ -33,14 +33,12 @@ final class VersionUpgrader {
         this.state = state;
     }
 
-    /**
-     * Notes which members introduce themselves and which connections close, and ignores all other
-     * inputs.
-     */
-    void observe(ReplicaInput input) {
-        if (input instanceof ReplicaInput.PeerConnected met)
-            supported.put(met.node(), met.clusterVersion());
-        else if (input instanceof ReplicaInput.PeerClosed closed) supported.remove(closed.peer());
+    void connected(ReplicaInput.PeerConnected peer) {
+        supported.put(peer.node(), peer.clusterVersion());
+    }
+
+    void disconnected(NodeId peer) {
+        supported.remove(peer);
     }
 
     /** The command that raises the version, if it is time for one and none is in flight. */

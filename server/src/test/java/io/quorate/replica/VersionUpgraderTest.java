@@ -71,7 +71,7 @@ final class VersionUpgraderTest {
     }
 
     private void meet(NodeId member, int understands) {
-        raising.observe(new ReplicaInput.PeerConnected(member, 1, understands));
+        raising.connected(new ReplicaInput.PeerConnected(member, 1, understands));
     }
 
     private void allSupport(int version) {
@@ -92,7 +92,7 @@ final class VersionUpgraderTest {
     @Test
     void nothingIsRaisedWhileAMemberIsAway() {
         allSupport(ClusterVersion.NEWEST);
-        raising.observe(new ReplicaInput.PeerClosed(N3));
+        raising.disconnected(N3);
         assertEquals(Optional.empty(), raising.due());
     }
 

@@ -145,8 +145,7 @@ public final class KeyValueMachine {
                         comparison,
                         version,
                         digest);
-        var dispatcher = new ChangeDispatcher(digest, leases, keyspaces, events);
-        var entryChanges = new EntryChanges(pending, dispatcher, empty);
+        var entryChanges = new EntryChanges(pending, this.new ChangeDispatcher(), empty);
         this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces);
         keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
     }
@@ -451,5 +450,27 @@ public final class KeyValueMachine {
     /** A view of the current state. Any thread may read it, and has to close it. */
     public KeyValueView view() {
         return new KeyValueView(store.view(), applied, revision(), history.revision(), digest());
+    }
+
+    /**
+     * Dispatches changes of keys to everything that depends on them: the digest, leases, keyspaces
+     * and watches.
+     */
+    private final class ChangeDispatcher implements EntryChanges.Listener {
+
+        @Override
+        public void changed(EntryChanges.Change change) {
+            digest.changed(change.row(), change.live(), change.left());
+            leases.moved(change.row(), change.leaseBefore(), change.lease());
+            keyspaces.changed(change);
+            events.add(change);
+        }
+
+        @Override
+        public void dropped(Bytes row, VersionRow live) {
+            digest.changed(row, Optional.of(live), Optional.empty());
+            leases.moved(row, live.readHead().lease(), 0);
+            keyspaces.removed(row, live);
+        }
     }
 }

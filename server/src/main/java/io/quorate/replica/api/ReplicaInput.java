@@ -22,9 +22,24 @@ import java.util.SortedSet;
 
 /**
  * An input that reaches a replica between two turns: a client request, a peer's message, a tick or
- * the result of disk work.
+ * the result of disk work. Each input is in exactly one of {@link Common}, {@link ForGroup} and
+ * {@link ForRing}.
  */
 public sealed interface ReplicaInput {
+
+    /** An input that every replica handles. */
+    sealed interface Common extends ReplicaInput {}
+
+    /** An input that only the replica of a consensus group handles. */
+    sealed interface ForGroup extends ReplicaInput {}
+
+    /** An input that only the replica of a ring handles. */
+    sealed interface ForRing extends ReplicaInput {}
+
+    /** Drops an input that is for the other kind of replica. A request's caller is told so. */
+    default void discard() {
+        if (this instanceof Request request) request.refuse(new Failure.NoState());
+    }
 
     /** A client's request. An overloaded replica refuses only these inputs. */
     sealed interface Request extends ReplicaInput {
@@ -41,35 +56,81 @@ public sealed interface ReplicaInput {
         }
     }
 
+    /** Time has passed. */
+    record Tick() implements Common {}
+
+    /** A peer's message. */
+    record FromPeer(NodeId from, PeerMessage message) implements Common {}
+
+    /**
+     * A peer connected and introduced itself, before its first message. This node also reports
+     * itself when it starts.
+     *
+     * @param incarnation of its data directory
+     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
+     *     supports
+     */
+    record PeerConnected(NodeId node, long incarnation, int clusterVersion) implements Common {}
+
+    /** The connection on which a peer sends to this node was closed. */
+    record PeerClosed(NodeId peer) implements Common {}
+
+    /** Everything up to this ticket is durable. */
+    record Persisted(long ticket) implements Common {}
+
+    /** Entries read back from the journal. */
+    record Fetched(long ticket, List<Entry> entries) implements Common {}
+
+    /**
+     * The replica's entries retain old segments of the node's journal. However little it writes
+     * itself, it has to flush and release them in time.
+     */
+    record JournalBacklog(SegmentBacklog backlog) implements Common {}
+
+    /** Whether the journal has free space for new entries. */
+    record JournalSpace(boolean hasSpace) implements Common {}
+
+    /**
+     * Whether the disk hangs: records have waited for a second, and the journal has made nothing
+     * durable although it has free space. They are still written if the disk wakes up.
+     */
+    record DiskStall(boolean isStalled) implements Common {}
+
+    /** The state machine's state is durable through this entry. */
+    record Flushed(LogId durableApplied) implements Common {}
+
+    /**
+     * The node will stop. A ring takes no more writes from other members, and a group is no longer
+     * given to this node.
+     */
+    record Drain() implements Common {}
+
+    /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
+    record Stop() implements Common {}
+
     /**
      * A command to be replicated.
      *
      * @param command in the state machine's encoding. The caller must validate it first, because
      *     nothing checks it after this point
      */
-    record Write(Bytes command, WriteCallback callback) implements Request {}
-
-    /** A request to a quorum keyspace. */
-    record RingCall(RingRequest call, RingCallback callback) implements Request {}
-
-    /** A cluster update for a quorum keyspace, such as new members. Consensus groups ignore it. */
-    record RingUpdate(ClusterUpdate update) implements ReplicaInput {}
+    record Write(Bytes command, WriteCallback callback) implements Request, ForGroup {}
 
     /** A change of the membership. */
-    record Change(MembershipChange change, ChangeCallback callback) implements Request {}
+    record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}
 
     /**
      * A change of the leader.
      *
      * @param to the voter that will lead; if empty, the voter with the longest log
      */
-    record Transfer(Optional<NodeId> to, ChangeCallback callback) implements Request {}
+    record Transfer(Optional<NodeId> to, ChangeCallback callback) implements Request, ForGroup {}
 
     /**
      * A read of the state machine. The replica serves it on the loop, as soon as the read's
      * condition holds.
      */
-    sealed interface ReadRequest extends Request {
+    sealed interface ReadRequest extends Request, ForGroup {
 
         /** The callback for the result. */
         ReadCallback callback();
@@ -125,80 +186,33 @@ public sealed interface ReplicaInput {
         EVENTUAL
     }
 
-    /** Time has passed. */
-    record Tick() implements ReplicaInput {}
-
-    /** A peer's message. */
-    record FromPeer(NodeId from, PeerMessage message) implements ReplicaInput {}
-
-    /**
-     * A peer connected and introduced itself, before its first message. This node also reports
-     * itself when it starts.
-     *
-     * @param incarnation of its data directory
-     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
-     *     supports
-     */
-    record PeerConnected(NodeId node, long incarnation, int clusterVersion)
-            implements ReplicaInput {}
-
-    /** The connection on which a peer sends to this node was closed. */
-    record PeerClosed(NodeId peer) implements ReplicaInput {}
-
-    /**
-     * The failure detector's view: these members seem not to respond, and all others do. That is a
-     * guess: nothing may depend on it for safety.
-     */
-    record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements ReplicaInput {}
-
-    /** Everything up to this ticket is durable. */
-    record Persisted(long ticket) implements ReplicaInput {}
-
-    /** Entries read back from the journal. */
-    record Fetched(long ticket, List<Entry> entries) implements ReplicaInput {}
-
-    /**
-     * The replica's entries retain old segments of the node's journal. However little it writes
-     * itself, it has to flush and release them in time.
-     */
-    record JournalBacklog(SegmentBacklog backlog) implements ReplicaInput {}
-
-    /** Whether the journal has free space for new entries. */
-    record JournalSpace(boolean hasSpace) implements ReplicaInput {}
-
-    /**
-     * Whether the disk hangs: records have waited for a second, and the journal has made nothing
-     * durable although it has free space. They are still written if the disk wakes up.
-     */
-    record DiskStall(boolean isStalled) implements ReplicaInput {}
-
-    /** The state machine's state is durable through this entry. */
-    record Flushed(LogId durableApplied) implements ReplicaInput {}
-
     /** A snapshot operation on disk has finished. */
-    record FromSnapshotStore(SnapshotResult callback) implements ReplicaInput {}
+    record FromSnapshotStore(SnapshotResult callback) implements ForGroup {}
 
     /** A scrub of the store made progress. */
-    record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ReplicaInput {}
+    record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
     /**
      * A caller asks whether the members' states are equal. The members compare them after an entry
      * that they apply from now on.
      */
-    record CheckDigests(DigestCallback callback) implements ReplicaInput {}
+    record CheckDigests(DigestCallback callback) implements ForGroup {}
 
     /** The store read a page of the history that is to be purged. */
-    record HistoryRead(PurgePageResult read) implements ReplicaInput {}
+    record HistoryRead(PurgePageResult read) implements ForGroup {}
 
     /** Something happened to a watch. */
-    record FromWatch(WatchSignal signal) implements ReplicaInput {}
+    record FromWatch(WatchSignal signal) implements ForGroup {}
+
+    /** A request to a quorum keyspace. */
+    record RingCall(RingRequest call, RingCallback callback) implements Request, ForRing {}
+
+    /** A cluster update for a quorum keyspace, such as new members. */
+    record RingUpdate(ClusterUpdate update) implements ForRing {}
 
     /**
-     * The node will stop. A ring takes no more writes from other members, and a group is no longer
-     * given to this node.
+     * The failure detector's view: these members seem not to respond, and all others do. That is a
+     * guess: nothing may depend on it for safety. Consensus engines have their own timeouts.
      */
-    record Drain() implements ReplicaInput {}
-
-    /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
-    record Stop() implements ReplicaInput {}
+    record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements ForRing {}
 }

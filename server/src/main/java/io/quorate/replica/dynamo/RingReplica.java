@@ -106,14 +106,14 @@ public final class RingReplica implements GroupReplica {
     }
 
     @Override
-    public void turn(long now, Queue<ReplicaInput> arrivals) {
+    public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
         if (machine.isEmpty()) recover();
         // In this order, no write gets a time from after a pause that goes unnoticed.
         long wallMillis = ports.wallMillis().getAsLong();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
         step(new RingInput.TurnBegins(wallMillis, waitedNanos));
-        for (int left = arrivals.size(); left > 0; left--) handle(arrivals.remove());
+        for (int left = inputs.size(); left > 0; left--) handle(inputs.remove());
         if (isStopping) return;
         inbox.drain(this::step);
         log.apply(() -> step(new RingInput.Persisted()));
@@ -130,19 +130,18 @@ public final class RingReplica implements GroupReplica {
         earlyInputs.clear();
     }
 
-    private void handle(ReplicaInput arrival) {
-        switch (arrival) {
-            case ReplicaInput.RingCall call -> call(call);
-            case ReplicaInput.Request ofAGroup -> ofAGroup.refuse(new Failure.NoState());
-            case ReplicaInput.FromPeer(NodeId from, RingEnvelope envelope) ->
-                    receive(from, envelope);
-            case ReplicaInput.RingUpdate(ClusterUpdate update) ->
-                    deliver(new RingInput.ClusterChanged(update));
-            case ReplicaInput.Liveness liveness -> {
-                deliver(
-                        new RingInput.ClusterChanged(
-                                new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()))));
-                liveness.suspects().forEach(suspect -> step(new RingInput.PeerSuspected(suspect)));
+    private void handle(ReplicaInput input) {
+        switch (input) {
+            case ReplicaInput.Common common -> handleCommon(common);
+            case ReplicaInput.ForRing own -> handleForRing(own);
+            case ReplicaInput.ForGroup other -> other.discard();
+        }
+    }
+
+    private void handleCommon(ReplicaInput.Common input) {
+        switch (input) {
+            case ReplicaInput.FromPeer peer -> {
+                if (peer.message() instanceof RingEnvelope envelope) receive(peer.from(), envelope);
             }
             case ReplicaInput.PeerConnected _ -> step(new RingInput.PeerConnected());
             case ReplicaInput.PeerClosed(NodeId peer) -> step(new RingInput.PeerSuspected(peer));
@@ -158,13 +157,21 @@ public final class RingReplica implements GroupReplica {
                     deliver(new RingInput.DiskStall(isStalled));
             case ReplicaInput.Drain _ -> deliver(new RingInput.Drain());
             case ReplicaInput.Stop _ -> stop();
-            case ReplicaInput.Tick _,
-                    ReplicaInput.FromPeer _,
-                    ReplicaInput.FromSnapshotStore _,
-                    ReplicaInput.Scrubbed _,
-                    ReplicaInput.CheckDigests _,
-                    ReplicaInput.HistoryRead _,
-                    ReplicaInput.FromWatch _ -> {}
+            case ReplicaInput.Tick _ -> {} // Every turn checks the timers.
+        }
+    }
+
+    private void handleForRing(ReplicaInput.ForRing input) {
+        switch (input) {
+            case ReplicaInput.RingCall call -> call(call);
+            case ReplicaInput.RingUpdate(ClusterUpdate update) ->
+                    deliver(new RingInput.ClusterChanged(update));
+            case ReplicaInput.Liveness liveness -> {
+                deliver(
+                        new RingInput.ClusterChanged(
+                                new ClusterUpdate.DownChanged(List.copyOf(liveness.dead()))));
+                liveness.suspects().forEach(suspect -> step(new RingInput.PeerSuspected(suspect)));
+            }
         }
     }
 
