@@ -2,6 +2,7 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.FollowerReads;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
@@ -42,7 +43,7 @@ final class Follower {
         context = roles.context();
         acceptor = roles.acceptor();
         learner = roles.learner();
-        reads = new FollowerReads(context, firstContext);
+        reads = new FollowerReads(context.bounds.readsWaitingMax(), firstContext);
     }
 
     Optional<NodeId> leader() {

@@ -1,5 +1,6 @@
 package io.quorate.core.paxos;
 
+import io.quorate.core.engine.ReadRounds;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 
 /**
@@ -7,7 +8,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Accepted;
  * ignore other proposers, reads need no messages. The leader counts each promise from before it
  * asked for it, less the drift that two clocks may have.
  */
-final class LeaderLease {
+final class LeaderLease implements ReadRounds.Lease {
 
     /** Responses to older read rounds than the last so many extend no lease. */
     private static final int ROUNDS_MAX = 64;
@@ -29,13 +30,15 @@ final class LeaderLease {
         isOn = false;
     }
 
-    boolean needsRound() {
+    @Override
+    public boolean isRoundDue() {
         return isOn
                 && (lastRound == 0
                         || context.isDue(context.heartbeatAfter(beganAtNanos[indexOf(lastRound)])));
     }
 
-    void roundBegins(long round) {
+    @Override
+    public void roundBegins(long round) {
         lastRound = round;
         beganAtNanos[indexOf(round)] = context.nowNanos();
     }
@@ -50,7 +53,8 @@ final class LeaderLease {
     }
 
     /** It is counted anew each time, by the members of that moment. */
-    boolean isHeld() {
+    @Override
+    public boolean isHeld() {
         return isOn && peers.blockElections(Progress::grantsLease);
     }
 

@@ -8,6 +8,7 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Membership.Purpose;
 import io.quorate.core.engine.Proposal;
+import io.quorate.core.engine.ReadRounds;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 import io.quorate.core.paxos.message.PaxosMessage.TakeOver;
@@ -35,6 +36,9 @@ final class Leadership {
     /** How long a ballot without an opening may keep the others from leading. */
     private static final int FINISHING_TIMEOUTS = 16;
 
+    /** With so many read rounds under way, later reads wait and share the next. */
+    private static final int READ_ROUNDS_MAX = 8;
+
     final ProgressTracker peers;
     final Commander commander;
     final LeaderLease lease;
@@ -56,7 +60,7 @@ final class Leadership {
         peers = new ProgressTracker(roles);
         commander = new Commander(roles, peers, round);
         lease = new LeaderLease(context, peers);
-        reads = new ReadRounds(roles, peers, lease);
+        reads = new ReadRounds(lease, context.bounds.readsWaitingMax(), READ_ROUNDS_MAX);
         reconfiguration = new Reconfiguration(roles, peers, commander);
         finishByNanos = context.inTimeouts(FINISHING_TIMEOUTS);
         found.forEach(commander::place);
@@ -148,7 +152,7 @@ final class Leadership {
     /** Proposes what may be proposed, and sends each peer what is due. */
     void replicate() {
         commander.propose(isOpen() && learner.learned() < opening ? opening : Long.MAX_VALUE);
-        if (hasBegun()) reads.turnEnds();
+        if (hasBegun()) serveReads();
         peers.dropRemovedPeers();
         long durableOnAll = roles.commitRecorder().durable();
         for (Progress peer : peers.all()) {
@@ -157,6 +161,22 @@ final class Leadership {
             context.memory.inflight().to(peer.id).hold(peer.inflight.bytes());
         }
         learner.durableOnAll(durableOnAll);
+    }
+
+    /**
+     * Only for a leader that has learned all that earlier ballots may have chosen. Rounds that end
+     * make way for the next, and a leader that needs no echo confirms its new round at once.
+     */
+    private void serveReads() {
+        reads.confirm(this::isEchoed);
+        reads.beginRound(learner.learned());
+        reads.confirm(this::isEchoed);
+        reads.renewLease();
+    }
+
+    /** Enough echoes prove that no higher ballot had passed phase 1 when the round began. */
+    private boolean isEchoed(long readRound) {
+        return peers.blockElections(peer -> peer.confirmedRound() >= readRound);
     }
 
     /** A peer that does not respond gets only heartbeats, so that nothing piles up for it. */

@@ -141,7 +141,7 @@ public final class PaxosEngine implements Engine {
     }
 
     private void tick() {
-        follower.reads.tick();
+        follower.reads.tick(context.nowNanos());
         proposer.tick();
     }
 
@@ -232,7 +232,8 @@ public final class PaxosEngine implements Engine {
             case Want(SlotRange slots) -> catchUpServer.receive(from, slots);
             case Values response -> learn(from, response);
             case ReadIndex(long readContext) -> requests.readFor(from, readContext);
-            case ReadIndexReply reply -> follower.reads.receive(reply);
+            case ReadIndexReply reply ->
+                    follower.reads.receive(from, reply.context(), reply.slot());
             case TakeOver takeOver -> proposer.receive(from, takeOver);
             case Removed() -> proposer.markRemoved(from);
         }

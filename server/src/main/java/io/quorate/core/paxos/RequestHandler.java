@@ -2,9 +2,12 @@ package io.quorate.core.paxos;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.LocalRead;
 import io.quorate.core.engine.Proposal;
+import io.quorate.core.engine.ReadRounds;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.paxos.message.PaxosMessage.ReadIndex;
 import io.quorate.core.paxos.message.PaxosMessage.ReadIndexReply;
 
 import java.util.List;
@@ -38,17 +41,22 @@ record RequestHandler(PaxosContext context, Proposer proposer, Follower follower
     }
 
     void read(long ticket) {
-        var read = new LocalRead(context, ticket);
-        if (follower.leader().isPresent()) follower.reads.request(follower.leader().get(), read);
-        else if (!leads()) read.refuse(notLeader());
-        else if (leadership().reads.isFull()) read.refuse(new Refusal.Overloaded());
-        else leadership().reads.add(read);
+        var read = new LocalRead(ticket, context::emit);
+        if (follower.leader().isPresent()) forward(follower.leader().get(), read);
+        else if (leads()) leadership().reads.addLocal(read);
+        else read.refuse(notLeader());
+    }
+
+    private void forward(NodeId leader, LocalRead read) {
+        follower.reads.add(read);
+        if (!follower.reads.isRequestDue()) return;
+        context.send(leader, new ReadIndex(follower.reads.request(leader, context.inTimeouts(1))));
     }
 
     void readFor(NodeId follower, long readContext) {
         ReadRounds.Reader reader =
                 slot -> context.send(follower, new ReadIndexReply(readContext, slot));
-        if (leads() && !leadership().reads.isFull()) leadership().reads.add(reader);
+        if (leads()) leadership().reads.addRemote(reader);
         else reader.respond(OptionalLong.empty());
     }
 

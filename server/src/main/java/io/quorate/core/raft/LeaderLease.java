@@ -1,6 +1,7 @@
 package io.quorate.core.raft;
 
 import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.engine.ReadRounds;
 
 /**
  * The leader's lease (thesis 6.4.1). While a quorum has promised to elect nobody, reads need no
@@ -12,7 +13,7 @@ import io.quorate.core.engine.Membership.Purpose;
  * follower that runs without leases promises nothing and does not count, so members need not have
  * the same setting.
  */
-final class LeaderLease {
+final class LeaderLease implements ReadRounds.Lease {
 
     /**
      * How many rounds are remembered with their beginnings. Responses to older ones do not extend
@@ -37,13 +38,14 @@ final class LeaderLease {
         lastRound = 0;
     }
 
-    /** Whether a round without reads should begin, so that the lease does not expire. */
-    boolean isRoundDue() {
+    @Override
+    public boolean isRoundDue() {
         if (!state.config.isLeaseOn()) return false;
         return lastRound == 0 || state.isHeartbeatDueSince(beganAtNanos[slot(lastRound)]);
     }
 
-    void roundBegins(long round) {
+    @Override
+    public void roundBegins(long round) {
         lastRound = round;
         beganAtNanos[slot(round)] = state.nowNanos();
     }
@@ -66,7 +68,8 @@ final class LeaderLease {
      * Whether no other node can lead now. A node that was sent TimeoutNow may be elected despite
      * all promises. So a term in which TimeoutNow was sent has no lease any more.
      */
-    boolean isHeld() {
+    @Override
+    public boolean isHeld() {
         return state.config.isLeaseOn()
                 && !transfer.isUnderWay()
                 && !transfer.sentTimeoutNowIn(state.currentTerm())

@@ -50,12 +50,11 @@ public final class RaftEngine implements Engine {
     private final Election election;
     private final CommitTracker commitTracker;
     private final Follower follower;
-    private final FollowerReads followerReads;
     private final Replication replication;
     private final Reconfiguration reconfiguration;
     private final LeadershipTransfer transfer;
     private final LeaderLease lease;
-    private final ReadRounds readRounds;
+    private final Reads reads;
     private final ProposalAppender appender;
     private boolean isStarted;
 
@@ -81,23 +80,21 @@ public final class RaftEngine implements Engine {
         election = new Election(state, random);
         commitTracker = new CommitTracker(state);
         follower = new Follower(state, commitTracker);
-        followerReads = new FollowerReads(state, random.nextLong());
         replication = new Replication(state);
         reconfiguration = new Reconfiguration(state, replication);
         transfer = new LeadershipTransfer(state, replication);
         lease = new LeaderLease(state, replication, transfer);
-        readRounds = new ReadRounds(state, lease);
+        reads = new Reads(state, replication, lease, random.nextLong());
         appender = new ProposalAppender(state, transfer);
     }
 
     @Override
     public long wakeNanos() {
         var alarm = new Alarm(state.nowNanos());
-        followerReads.arm(alarm);
         transfer.arm(alarm);
         commitTracker.arm(alarm);
         state.commitRecorder.arm(alarm);
-        readRounds.arm(alarm);
+        reads.arm(alarm);
         if (state.isLeader()) replication.arm(alarm);
         else election.arm(alarm);
         return alarm.nanos();
@@ -125,7 +122,7 @@ public final class RaftEngine implements Engine {
             case Input.Tick() -> tick();
             case Input.Received(NodeId from, PeerMessage message) -> receive(from, message);
             case Input.Propose propose -> appender.propose(propose.proposals());
-            case Input.Read(long ticket) -> read(ticket);
+            case Input.Read(long ticket) -> reads.read(ticket);
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long index) -> applied(index);
             case Input.StateDiscarded() -> commitTracker.stateDiscarded();
@@ -159,14 +156,14 @@ public final class RaftEngine implements Engine {
     }
 
     private void tick() {
-        followerReads.tick();
+        reads.tick();
         transfer.tick();
         if (state.isLeader()) checkLeadership();
         if (!election.isDue()) {
             if (election.isOverdue()) clearSilentLeader();
             return;
         }
-        followerReads.failAll();
+        reads.failForwarded();
         if (election.preVote()) election.campaign();
     }
 
@@ -176,7 +173,7 @@ public final class RaftEngine implements Engine {
      */
     private void clearSilentLeader() {
         if (state.isLeader() || state.leader().isEmpty()) return;
-        followerReads.failAll();
+        reads.failForwarded();
         state.become(Role.FOLLOWER, Optional.empty());
     }
 
@@ -218,11 +215,6 @@ public final class RaftEngine implements Engine {
         if (state.isLeader() && !state.isVoter()) checkLeadership();
     }
 
-    private void read(long ticket) {
-        if (state.isLeader()) readRounds.readLocal(ticket);
-        else followerReads.read(ticket);
-    }
-
     private void persisted(long ticket) {
         state.effects.persisted(ticket);
         state.log.persisted(ticket);
@@ -231,13 +223,13 @@ public final class RaftEngine implements Engine {
 
     private void fetched(long ticket, List<Entry> entries) {
         if (commitTracker.fetched(ticket, entries)) return;
-        replication.fetched(ticket, entries, readRounds.lastRound(), commitTracker.heldByAll());
+        replication.fetched(ticket, entries, reads.lastRound(), commitTracker.heldByAll());
     }
 
     private void connectionClosed(NodeId peer) {
         replication.connectionClosed(peer);
         if (!state.isLedBy(peer)) return;
-        followerReads.failAll();
+        reads.failForwarded();
         election.campaignSoon("the leader's connection closed");
     }
 
@@ -245,13 +237,13 @@ public final class RaftEngine implements Engine {
         if (state.isLeader()) {
             commitTracker.advanceAsLeader(replication);
             if (!transfer.isUnderWay()) reconfiguration.turnEnds();
-            readRounds.beginRound();
-            replication.turnEnds(readRounds.lastRound(), commitTracker.heldByAll());
-            readRounds.confirm(replication);
+            reads.beginRound();
+            replication.turnEnds(reads.lastRound(), commitTracker.heldByAll());
+            reads.confirm();
             transfer.sendTimeoutNowWhenDue();
         } else {
             follower.turnEnds();
-            followerReads.turnEnds();
+            reads.forward();
         }
         state.finishRepair();
         state.flush();
@@ -295,7 +287,7 @@ public final class RaftEngine implements Engine {
 
     private void becomeFollower(long term, String who) {
         if (state.isLeader()) stepDown(who + " is in term " + term);
-        followerReads.failAll();
+        reads.failForwarded();
         state.enterTerm(term, Optional.empty());
         election.clearLeader();
         state.become(Role.FOLLOWER, Optional.empty());
@@ -337,10 +329,10 @@ public final class RaftEngine implements Engine {
             case AppendEntriesReply reply -> {
                 if (isOfThisLeadership(reply)) replication.receive(from, reply, lease);
             }
-            case ReadIndex request -> receive(from, request);
-            case ReadIndexReply reply -> followerReads.receive(from, reply);
+            case ReadIndex request -> reads.receive(from, request);
+            case ReadIndexReply reply -> reads.receive(from, reply);
             case TimeoutNow request -> {
-                if (election.receiveTimeoutNow(from, request.term())) followerReads.failAll();
+                if (election.receiveTimeoutNow(from, request.term())) reads.failForwarded();
             }
             case Removed removed -> {
                 if (state.members().find(from).isPresent()) election.markRemoved(from);
@@ -364,17 +356,6 @@ public final class RaftEngine implements Engine {
         follower.receive(from, append);
     }
 
-    private void receive(NodeId from, ReadIndex request) {
-        if (state.isLeader() && request.term() == state.currentTerm()) {
-            readRounds.readRemote(from, request.context());
-        } else {
-            state.effects.send(
-                    from,
-                    new RaftMessage.ReadIndexReply(
-                            state.currentTerm(), request.context(), false, 0));
-        }
-    }
-
     /**
      * "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure 2,
      * leaders); a no-op of the new term goes with it (section 8).
@@ -383,14 +364,15 @@ public final class RaftEngine implements Engine {
         state.become(Role.LEADER, Optional.of(state.self));
         replication.begin();
         long noOpIndex = state.log.lastIndex() + 1;
-        readRounds.begin(noOpIndex);
+        reads.begin(noOpIndex);
+        lease.begin();
         reconfiguration.begin(noOpIndex);
         state.log.append(Entry.noOp(state.currentTerm(), noOpIndex));
     }
 
     private void stepDown(String why) {
         state.effects.note(new Event.SteppedDown(state.currentTerm(), why));
-        readRounds.end();
+        reads.end();
         reconfiguration.end();
         transfer.end();
         replication.end();

@@ -1,0 +1,21 @@
+package io.quorate.core.engine;
+
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * The linearizable reads of one turn at this node, under the ticket of their {@link Input.Read}.
+ */
+public record LocalRead(long ticket, Consumer<Effect> effects) implements ReadRounds.Reader {
+
+    @Override
+    public void respond(OptionalLong index) {
+        if (index.isPresent()) effects.accept(new Effect.ServeRead(ticket, index.getAsLong()));
+        else refuse(new Refusal.NotConfirmed());
+    }
+
+    /** Ends the reads without an index. */
+    public void refuse(Refusal why) {
+        effects.accept(new Effect.RefuseRead(ticket, why));
+    }
+}

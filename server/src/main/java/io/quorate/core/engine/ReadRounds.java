@@ -1,0 +1,141 @@
+package io.quorate.core.engine;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+
+/**
+ * The leader's side of ReadIndex: linearizable reads without log entries (Raft thesis 6.4). The
+ * reads of a turn begin a round: the commit index is noted, and the leader's messages from then on
+ * carry the round's number, which responses echo. A quorum of echoes proves that no later leader
+ * had been elected when the reads came. A read never joins a round that began before it.
+ *
+ * <p>The engine decides when its commit index is complete, and what a quorum is.
+ */
+public final class ReadRounds {
+
+    /** Somebody who waits for a read index, at this node or at another. */
+    public interface Reader {
+
+        /**
+         * Called once.
+         *
+         * @param index what the reader must have applied; empty if none can be confirmed
+         */
+        void respond(OptionalLong index);
+    }
+
+    /** The leader's lease, which the echoes of rounds extend. */
+    public interface Lease {
+
+        /** Whether no other node can lead now. */
+        boolean isHeld();
+
+        /** Whether a round without reads should begin, so that the lease does not expire. */
+        boolean isRoundDue();
+
+        /** A round begins now. */
+        void roundBegins(long round);
+    }
+
+    private record Round(long number, long index, List<Reader> readers) {}
+
+    private final Lease lease;
+    private final int readsMax;
+    private final int roundsMax;
+    private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+    private List<Reader> arrived = new ArrayList<>();
+    private int waiting;
+    private long lastRound;
+
+    /**
+     * @param readsMax how many readers may wait
+     * @param roundsMax with so many rounds under way, later reads wait and share the next
+     */
+    public ReadRounds(Lease lease, int readsMax, int roundsMax) {
+        this.lease = lease;
+        this.readsMax = readsMax;
+        this.roundsMax = roundsMax;
+    }
+
+    /** The number that the leader's messages carry; 0 before the first round of a leadership. */
+    public long lastRound() {
+        return lastRound;
+    }
+
+    /** Queues a read of this node, or refuses it if too many wait. */
+    public void addLocal(LocalRead read) {
+        if (waiting >= readsMax) read.refuse(new Refusal.Overloaded());
+        else add(read);
+    }
+
+    /** Queues a follower's request, or responds without an index if too many wait. */
+    public void addRemote(Reader follower) {
+        if (waiting >= readsMax) follower.respond(OptionalLong.empty());
+        else add(follower);
+    }
+
+    private void add(Reader reader) {
+        waiting++;
+        arrived.add(reader);
+    }
+
+    /** Whether reads wait for a round, and one more may begin. */
+    public boolean canBeginRound() {
+        return !arrived.isEmpty() && rounds.size() < roundsMax;
+    }
+
+    /**
+     * Begins a round for the reads that have arrived. Under a lease, it serves them at once.
+     *
+     * @param commitIndex must cover all that earlier leaders may have committed
+     */
+    public void beginRound(long commitIndex) {
+        if (arrived.isEmpty()) return;
+        if (lease.isHeld()) {
+            // The reads arrived before the time of this turn was taken, and no other node leads at
+            // that time. So even if this process pauses from here on, its response was current at
+            // some time after each read had arrived.
+            respond(arrived, OptionalLong.of(commitIndex));
+        } else if (rounds.size() < roundsMax) {
+            rounds.add(new Round(++lastRound, commitIndex, arrived));
+            lease.roundBegins(lastRound);
+        } else {
+            return;
+        }
+        arrived = new ArrayList<>();
+    }
+
+    /** Begins a round without reads if the lease needs one. */
+    public void renewLease() {
+        if (lease.isRoundDue()) lease.roundBegins(++lastRound);
+    }
+
+    /**
+     * Serves the rounds that are confirmed, oldest first.
+     *
+     * @param isEchoed whether a quorum has echoed the round of this number, or a later one
+     */
+    public void confirm(LongPredicate isEchoed) {
+        while (!rounds.isEmpty() && isEchoed.test(rounds.getFirst().number())) {
+            Round oldest = rounds.removeFirst();
+            respond(oldest.readers(), OptionalLong.of(oldest.index()));
+        }
+    }
+
+    /** The leadership has ended, so no waiting read can be confirmed any more. */
+    public void end() {
+        for (Round round : rounds) respond(round.readers(), OptionalLong.empty());
+        respond(arrived, OptionalLong.empty());
+        rounds.clear();
+        arrived.clear();
+        lastRound = 0;
+    }
+
+    private void respond(List<Reader> readers, OptionalLong index) {
+        waiting -= readers.size();
+        for (Reader reader : readers) reader.respond(index);
+    }
+}

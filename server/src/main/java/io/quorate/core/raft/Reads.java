@@ -1,0 +1,124 @@
+package io.quorate.core.raft;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.FollowerReads;
+import io.quorate.core.engine.LocalRead;
+import io.quorate.core.engine.Membership.Purpose;
+import io.quorate.core.engine.ReadRounds;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.raft.RaftMessage.ReadIndex;
+import io.quorate.core.raft.RaftMessage.ReadIndexReply;
+
+import java.util.OptionalLong;
+
+/**
+ * Raft's rules and messages for linearizable reads (thesis 6.4). The reads wait in {@link
+ * ReadRounds} at a leader, and in {@link FollowerReads} elsewhere.
+ */
+final class Reads {
+
+    private final RaftState state;
+    private final Replication replication;
+    private final ReadRounds rounds;
+    private final FollowerReads forwarded;
+    private long termStartIndex;
+
+    /**
+     * @param firstContext a random number, new at each start
+     */
+    Reads(RaftState state, Replication replication, LeaderLease lease, long firstContext) {
+        this.state = state;
+        this.replication = replication;
+        RaftConfig.Bounds bounds = state.config.bounds();
+        rounds = new ReadRounds(lease, bounds.readsWaitingMax(), bounds.readRoundsMax());
+        forwarded = new FollowerReads(bounds.readsWaitingMax(), firstContext);
+    }
+
+    void read(long ticket) {
+        var read = new LocalRead(ticket, state.effects::add);
+        if (state.isLeader()) rounds.addLocal(read);
+        else if (state.leader().isPresent()) forwarded.add(read);
+        else read.refuse(new Refusal.NotLeader(state.leader()));
+    }
+
+    void receive(NodeId from, ReadIndex request) {
+        ReadRounds.Reader follower = index -> reply(from, request.context(), index);
+        if (state.isLeader() && request.term() == state.currentTerm()) rounds.addRemote(follower);
+        else follower.respond(OptionalLong.empty());
+    }
+
+    private void reply(NodeId to, long context, OptionalLong index) {
+        state.effects.send(
+                to,
+                new ReadIndexReply(
+                        state.currentTerm(), context, index.isPresent(), index.orElse(0)));
+    }
+
+    /** The leader responded in this term. */
+    void receive(NodeId from, ReadIndexReply reply) {
+        OptionalLong index =
+                reply.confirmed() ? OptionalLong.of(reply.index()) : OptionalLong.empty();
+        forwarded.receive(from, reply.context(), index);
+    }
+
+    /** A follower asks its leader once for all reads of the turn. */
+    void forward() {
+        if (!forwarded.isRequestDue()) return;
+        NodeId leader = state.leader().orElseThrow();
+        long deadline = state.nowNanos() + state.config.electionTimeoutNanos();
+        long context = forwarded.request(leader, deadline);
+        state.effects.send(leader, new ReadIndex(state.currentTerm(), context));
+    }
+
+    /** The leader cannot be reached or has stopped leading. */
+    void failForwarded() {
+        forwarded.failAll();
+    }
+
+    /**
+     * A leadership begins.
+     *
+     * @param noOpIndex the index of the term's first entry. "a leader ... must have the latest
+     *     information on which entries are committed ... each leader commit a blank no-op entry
+     *     into the log at the start of its term" (section 8)
+     */
+    void begin(long noOpIndex) {
+        termStartIndex = noOpIndex;
+    }
+
+    /** The number that every AppendEntries contains. */
+    long lastRound() {
+        return rounds.lastRound();
+    }
+
+    /** Begins a round for the reads that have arrived, once the term's first entry is committed. */
+    void beginRound() {
+        if (state.commitIndex() >= termStartIndex) rounds.beginRound(state.commitIndex());
+        rounds.renewLease();
+    }
+
+    void confirm() {
+        rounds.confirm(this::isEchoed);
+    }
+
+    private boolean isEchoed(long round) {
+        return replication.isQuorumWithSelf(
+                Purpose.READ, follower -> follower.ackedRound() >= round);
+    }
+
+    /** The leadership has ended. */
+    void end() {
+        rounds.end();
+    }
+
+    void tick() {
+        forwarded.tick(state.nowNanos());
+    }
+
+    /** Reads that found too many rounds under way get theirs as soon as one has ended. */
+    void arm(Alarm alarm) {
+        forwarded.arm(alarm);
+        if (rounds.canBeginRound() && state.commitIndex() >= termStartIndex) alarm.atOnce();
+    }
+}
