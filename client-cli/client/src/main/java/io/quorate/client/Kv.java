@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The operations on keys, which a {@link KvClient} and its {@link Session}s offer. */
-public sealed interface Kv permits KvOperations, Session {
+public sealed interface Kv permits KvClient, Session {
 
     /**
      * Stores a value under a key.

@@ -2,15 +2,113 @@ package io.quorate.client.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 
 /** The rules of a pipeline: inputs, and whole lists of effects. */
-class PipelineMachineTest extends PipelineCases {
+class PipelineMachineTest {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long MILLI = 1_000_000L;
+    private static final PipelineEffect<String> FINISH = new PipelineEffect.Finish<>();
+    private static final PipelineEffect<String> ABANDON = new PipelineEffect.Abandon<>();
+
+    private final Routing routing =
+            new Routing(List.of("a:1", "b:1", "c:1"), new SplittableRandom(1));
+    private final Endpoint a = routing.endpointOf("a:1").orElseThrow();
+    private final Endpoint b = routing.endpointOf("b:1").orElseThrow();
+    private final PipelineMachine<String> machine =
+            new PipelineMachine<>(routing, CallKind.LINEARIZABLE_READ);
+    private final Map<String, Piped<String>> all = new HashMap<>();
+    private long now;
+
+    private List<PipelineEffect<String>> step(PipelineInput<String> input) {
+        return machine.step(now, input);
+    }
+
+    private List<PipelineEffect<String>> submit(CallKind kind, String... names) {
+        List<PipelineEffect<String>> effects = new ArrayList<>();
+        for (String name : names) {
+            var piped = new Piped<>(name, kind, 100, now, now + 10 * SECOND);
+            all.put(name, piped);
+            effects.addAll(step(new PipelineInput.Submitted<>(piped)));
+        }
+        return effects;
+    }
+
+    private List<PipelineEffect<String>> write(String... names) {
+        return submit(CallKind.WRITE, names);
+    }
+
+    private List<PipelineEffect<String>> once(String... names) {
+        return submit(CallKind.WRITE_ONCE, names);
+    }
+
+    private List<PipelineEffect<String>> read(String... names) {
+        return submit(CallKind.LINEARIZABLE_READ, names);
+    }
+
+    private List<PipelineEffect<String>> writable() {
+        return step(new PipelineInput.Writable<>());
+    }
+
+    private List<PipelineEffect<String>> answered() {
+        return step(new PipelineInput.Answered<>("n1"));
+    }
+
+    private List<PipelineEffect<String>> broken() {
+        return step(new PipelineInput.Broken<>("reset"));
+    }
+
+    private List<PipelineEffect<String>> elapsed() {
+        return step(new PipelineInput.Elapsed<>());
+    }
+
+    private List<PipelineEffect<String>> expired(String name) {
+        return step(new PipelineInput.Expired<>(all.get(name)));
+    }
+
+    private static Input.Refused refusal(Outcome outcome, Reason reason, String leader) {
+        var hint = leader.isEmpty() ? LeaderHint.NONE : new LeaderHint("n", leader);
+        return new Input.Refused(outcome, reason, hint, 20 * MILLI, "no");
+    }
+
+    private List<PipelineEffect<String>> refused(Outcome outcome, Reason reason) {
+        return step(new PipelineInput.Refused<>(refusal(outcome, reason, "")));
+    }
+
+    private List<PipelineEffect<String>> ended(Reason reason, String leader) {
+        return step(new PipelineInput.Ended<>(refusal(Outcome.NOT_DONE, reason, leader)));
+    }
+
+    private static PipelineEffect<String> open(Endpoint to) {
+        return new PipelineEffect.Open<>(to);
+    }
+
+    private static PipelineEffect<String> send(String... names) {
+        return new PipelineEffect.Send<>(List.of(names));
+    }
+
+    private static PipelineEffect<String> succeed(String name) {
+        return new PipelineEffect.Succeed<>(name);
+    }
+
+    private static String failure(PipelineEffect<String> effect) {
+        var fail = assertInstanceOf(PipelineEffect.Fail.class, effect);
+        return fail.operation() + " " + fail.failure().outcome() + " " + fail.failure().reason();
+    }
+
+    private static List<String> failures(List<PipelineEffect<String>> effects) {
+        return effects.stream().map(PipelineMachineTest::failure).toList();
+    }
 
     @Test
     void whatWaitsWhenTheStreamTakesABatchLeavesAsOne() {
