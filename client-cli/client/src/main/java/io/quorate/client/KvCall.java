@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import com.google.protobuf.MessageLite;
 
-import io.grpc.Context;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 
@@ -12,16 +11,14 @@ import java.util.Optional;
  * A call that the client sends by itself or on a stream, whichever is better when the call begins.
  * Runs on the client's event loop.
  */
-final class KvCall<Q extends MessageLite, R, T extends CallResult> implements LoopTask {
+final class KvCall<Q extends MessageLite, R, T extends CallResult> extends CallerTask {
 
-    private final ClientContext core;
     private final GroupContext group;
     private final CallKind kind;
     private final KvMethod<Q, R, T> verb;
     private final Q request;
     private final long deadlineNanos;
     private final Completion<? super T> completion;
-    private final Context callerContext;
     private Optional<LoopTask> chosen = Optional.empty();
 
     KvCall(
@@ -31,24 +28,18 @@ final class KvCall<Q extends MessageLite, R, T extends CallResult> implements Lo
             Q request,
             long deadlineNanos,
             Completion<? super T> completion) {
-        this.core = group.core();
+        super(group.core());
         this.group = group;
         this.kind = kind;
         this.verb = verb;
         this.request = request;
         this.deadlineNanos = deadlineNanos;
         this.completion = completion;
-        this.callerContext = core.callerContext();
-    }
-
-    @Override
-    public void begin() {
-        core.execute(this);
     }
 
     @Override
     public void run() {
-        callerContext.run(this::choose);
+        inCallerContext(this::choose);
     }
 
     private void choose() {
@@ -68,7 +59,7 @@ final class KvCall<Q extends MessageLite, R, T extends CallResult> implements Lo
     }
 
     @Override
-    public void cancelFromOutside() {
-        core.execute(() -> chosen.ifPresent(LoopTask::cancelFromOutside));
+    void cancel() {
+        chosen.ifPresent(LoopTask::cancelFromOutside);
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import com.google.protobuf.MessageLite;
 
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.quorate.client.MemberLinks.Path;
 import io.quorate.client.MemberLinks.Target;
@@ -17,7 +16,7 @@ import java.util.function.Function;
  * A request to one member. It takes no response from another one. If a connection that was kept has
  * gone bad, it is sent once more on a new one. Runs on the client's event loop.
  */
-final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implements LoopTask {
+final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extends CallerTask {
 
     private static final Set<Reason> OF_THE_CONNECTION =
             EnumSet.of(
@@ -28,15 +27,13 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implem
                     Reason.SHUTTING_DOWN,
                     Reason.WRONG_CLUSTER);
 
-    private final ClientContext core;
     private final GroupLeg leg;
     private final Target target;
     private final MethodDescriptor<Q, R> method;
     private final Q request;
     private final Function<R, T> reader;
     private final Completion<? super T> completion;
-    private final Context callerContext;
-    private Runnable cancel = () -> {};
+    private Runnable cancelStep = () -> {};
     private boolean mayRepeat;
 
     MemberRequest(
@@ -46,19 +43,13 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implem
             Q request,
             Function<R, T> reader,
             Completion<? super T> completion) {
-        this.core = leg.group().core();
+        super(leg.group().core());
         this.leg = leg;
         this.target = target;
         this.method = method;
         this.request = request;
         this.reader = reader;
         this.completion = completion;
-        this.callerContext = core.callerContext();
-    }
-
-    @Override
-    public void begin() {
-        core.execute(this);
     }
 
     @Override
@@ -74,7 +65,7 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implem
         SharedLookup<Path>.Waiter waiter =
                 member
                 .new Waiter(leg.deadlineNanos(), path -> send(member, path), completion::failed);
-        cancel = waiter::cancel;
+        cancelStep = waiter::cancel;
         waiter.begin();
     }
 
@@ -100,18 +91,18 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> implem
                         }
                     }
                 };
-        callerContext.run(
+        inCallerContext(
                 () -> {
                     var call =
                             new MemberCall<>(
                                     leg, path, target.member(), method, request, reader, checked);
-                    cancel = call::cancel;
+                    cancelStep = call::cancel;
                     call.run();
                 });
     }
 
     @Override
-    public void cancelFromOutside() {
-        if (!core.isClosed()) core.execute(() -> cancel.run());
+    void cancel() {
+        cancelStep.run();
     }
 }

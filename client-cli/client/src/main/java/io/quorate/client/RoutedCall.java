@@ -1,6 +1,5 @@
 package io.quorate.client;
 
-import io.grpc.Context;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
@@ -18,15 +17,13 @@ import java.util.function.Function;
  *
  * @param <C> the call within one group
  */
-final class RoutedCall<C extends LoopTask> implements LoopTask, GroupLeg {
+final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLeg {
 
-    private final ClientContext core;
     private final RequestOptions options;
     private final RoutingMode mode;
     private final Optional<GroupRegistrations> registrations;
     private final Function<GroupLeg, C> maker;
     private final Consumer<KvException> failed;
-    private final Context callerContext;
     private final long deadlineNanos;
     private Map<Integer, KvException> refusals = Map.of();
     private Optional<SharedLookup<?>.Waiter> waiter = Optional.empty();
@@ -48,19 +45,13 @@ final class RoutedCall<C extends LoopTask> implements LoopTask, GroupLeg {
             Optional<GroupRegistrations> registrations,
             Function<GroupLeg, C> maker,
             Consumer<KvException> failed) {
-        this.core = core;
+        super(core);
         this.options = options;
         this.mode = mode;
         this.registrations = registrations;
         this.maker = maker;
         this.failed = failed;
-        this.callerContext = core.callerContext();
         this.deadlineNanos = System.nanoTime() + options.timeoutNanos();
-    }
-
-    @Override
-    public void begin() {
-        core.execute(this);
     }
 
     @Override
@@ -143,15 +134,16 @@ final class RoutedCall<C extends LoopTask> implements LoopTask, GroupLeg {
     }
 
     private void send() {
-        Context before = callerContext.attach();
+        inCallerContext(this::makeCall);
+        call.ifPresent(LoopTask::run);
+    }
+
+    private void makeCall() {
         try {
             call = Optional.of(maker.apply(this));
         } catch (KvException notSent) {
             failed.accept(notSent);
-        } finally {
-            callerContext.detach(before);
         }
-        call.ifPresent(LoopTask::run);
     }
 
     @Override
@@ -187,11 +179,7 @@ final class RoutedCall<C extends LoopTask> implements LoopTask, GroupLeg {
     }
 
     @Override
-    public void cancelFromOutside() {
-        if (!core.isClosed()) core.execute(this::cancel);
-    }
-
-    private void cancel() {
+    void cancel() {
         isCancelled = true;
         waiter.ifPresent(waiting -> waiting.cancel());
         call.ifPresent(LoopTask::cancelFromOutside);
