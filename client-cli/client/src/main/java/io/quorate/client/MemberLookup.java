@@ -183,9 +183,13 @@ final class MemberLookup {
                     .equals(List.of(status.header().node()));
         }
 
-        /** A member of an earlier release does not forward, but answers itself. */
+        /**
+         * A member of an earlier release does not forward, but answers itself. A connection that
+         * another lookup has found meanwhile stays: if this one replaced it, nobody would close it.
+         */
         private void end(MemberStatus status) {
-            if (isOver || !target.is(status.header().node())) {
+            boolean hasAnother = !core.memberLinks().known(target).orElse(path).equals(path);
+            if (isOver || hasAnother || !target.is(status.header().node())) {
                 giveUp();
                 return;
             }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.core.Reason;
 import io.quorate.fake.Balancer;
 import io.quorate.fake.FakeMember;
+import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -105,6 +108,36 @@ final class GivenMemberTest extends ClientCases {
             }
             member.start();
             assertEquals("n2", client.statusAsync(member.address()).join().header().node());
+        }
+    }
+
+    @Test
+    void aLookupThatAnotherHasOvertakenClosesItsConnection() throws IOException {
+        FakeMember n2 = cluster.member(2);
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (var slow = new ServerSocket(0, 0, loopback)) {
+            String address = "127.0.0.1:" + slow.getLocalPort();
+            KvClient client = through(address);
+            var status = client.atMember("n2").statusAsync(address);
+            try (Socket late = slow.accept();
+                    var member = new Socket(loopback, Address.parse(n2.address()).port())) {
+                var _ = client.atMember("absent").statusAsync(n2.address());
+                assertEquals("n2", status.join().header().node());
+
+                late.setSoTimeout(10_000);
+                Thread.startVirtualThread(() -> isClosedAfterCopy(member, late));
+                assertTrue(isClosedAfterCopy(late, member), "the second connection stays open");
+            }
+        }
+    }
+
+    /** Copies until a socket is closed, or until the timeout of the first. */
+    private static boolean isClosedAfterCopy(Socket from, Socket to) {
+        try {
+            from.getInputStream().transferTo(to.getOutputStream());
+            return true;
+        } catch (IOException ended) {
+            return !(ended instanceof SocketTimeoutException);
         }
     }
 
