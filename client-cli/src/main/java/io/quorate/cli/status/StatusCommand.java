@@ -9,14 +9,12 @@ import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
-import io.quorate.client.MemberStatus.Role;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 @Command(
@@ -85,63 +83,22 @@ public final class StatusCommand extends Subcommand {
     }
 
     public static Table table(MemberStatuses cluster) {
-        var table =
-                new Table(
-                        "ID",
-                        "ROLE",
-                        cluster.termLabel().toUpperCase(Locale.ROOT),
+        return new MemberTable(cluster)
+                .column(
                         "LEADER",
-                        "COMMIT",
-                        "APPLIED",
-                        "LAG",
-                        "ADDRESS",
-                        "PEER ADDRESS",
-                        "VERSION");
-        for (Row one : cluster.rows()) {
-            String id = cluster.nameOf(one).orElse("?");
-            if (one.status().isEmpty()) {
-                table.row(
-                        Table.Tone.BAD,
-                        id,
-                        "down",
-                        "",
-                        "",
-                        "",
-                        "",
-                        "",
-                        one.address(),
-                        one.problem());
-                continue;
-            }
-            MemberStatus status = one.status().get();
-            String peer =
-                    status.members().stream()
-                            .filter(member -> member.id().equals(id))
-                            .map(Peer::peerAddress)
-                            .findFirst()
-                            .orElse("");
-            table.row(
-                    tone(status.role()),
-                    id,
-                    status.role().name().toLowerCase(Locale.ROOT),
-                    Long.toString(status.header().term()),
-                    status.leader().isEmpty() ? "none" : status.leader(),
-                    Long.toString(status.commitIndex()),
-                    Long.toString(status.appliedIndex()),
-                    Long.toString(cluster.lag(status)),
-                    one.address(),
-                    peer,
-                    status.version());
-        }
-        return table;
+                        (_, status) -> status.leader().isEmpty() ? "none" : status.leader())
+                .progress()
+                .address()
+                .column("PEER ADDRESS", (_, status) -> peerAddress(status))
+                .build();
     }
 
-    static Table.Tone tone(Role role) {
-        return switch (role) {
-            case LEADER -> Table.Tone.GOOD;
-            case MENDING -> Table.Tone.BAD;
-            case FOLLOWER, CANDIDATE, LEARNER, OUTSIDER, OTHER -> Table.Tone.PLAIN;
-        };
+    private static String peerAddress(MemberStatus status) {
+        return status.members().stream()
+                .filter(member -> member.id().equals(status.header().node()))
+                .map(Peer::peerAddress)
+                .findFirst()
+                .orElse("");
     }
 
     private static String json(MemberStatuses cluster, List<GroupView> groups) {
@@ -172,7 +129,7 @@ public final class StatusCommand extends Subcommand {
 
     private static void fields(Json json, MemberStatus status, long lag) {
         json.field("id", status.header().node())
-                .field("role", status.role().name().toLowerCase(Locale.ROOT))
+                .field("role", MemberTable.role(status))
                 .field("term", status.header().term())
                 .field("leader", status.leader())
                 .field("commit_index", status.commitIndex())

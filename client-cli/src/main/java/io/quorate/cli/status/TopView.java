@@ -2,7 +2,6 @@ package io.quorate.cli.status;
 
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
-import io.quorate.cli.output.Table;
 import io.quorate.cli.status.MemberStatuses.Row;
 import io.quorate.client.MemberStatus;
 
@@ -10,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -81,67 +80,20 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
                                 term(),
                                 revision(),
                                 decimal(entriesPerSecond())));
-        var table =
-                new Table(
-                        "ID",
-                        "ROLE",
-                        cluster.termLabel().toUpperCase(Locale.ROOT),
-                        "COMMIT",
-                        "APPLIED",
-                        "LAG",
-                        "ENTRIES/S",
-                        "JOURNAL",
-                        "STORE",
-                        "ANSWER",
-                        "ADDRESS",
-                        "VERSION");
-        for (Row one : cluster.rows()) row(table, one);
-        table.print(streams);
+        new MemberTable(cluster)
+                .progress()
+                .column("ENTRIES/S", (row, _) -> rate(row.id()).map(TopView::decimal).orElse(""))
+                .column("JOURNAL", (_, status) -> size(status.journalBytes()))
+                .column("STORE", (_, status) -> size(status.storeBytes()))
+                .column("ANSWER", (row, _) -> decimal(row.nanos() / 1e6) + " ms")
+                .address()
+                .build()
+                .print(streams);
         groups.print(streams);
     }
 
-    private void row(Table table, Row one) {
-        String id = cluster.nameOf(one).orElse("?");
-        if (one.status().isEmpty()) {
-            table.row(
-                    Table.Tone.BAD,
-                    id,
-                    "down",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    "",
-                    one.address(),
-                    one.problem());
-            return;
-        }
-        MemberStatus status = one.status().get();
-        table.row(
-                StatusCommand.tone(status.role()),
-                id,
-                role(status),
-                Long.toString(status.header().term()),
-                Long.toString(status.commitIndex()),
-                Long.toString(status.appliedIndex()),
-                Long.toString(cluster.lag(status)),
-                rate(id).isPresent() ? decimal(rate(id).getAsDouble()) : "",
-                size(status.journalBytes()),
-                size(status.storeBytes()),
-                decimal(one.nanos() / 1e6) + " ms",
-                one.address(),
-                status.version());
-    }
-
-    private OptionalDouble rate(String id) {
-        return rates.containsKey(id) ? OptionalDouble.of(rates.get(id)) : OptionalDouble.empty();
-    }
-
-    private static String role(MemberStatus status) {
-        return status.role().name().toLowerCase(Locale.ROOT);
+    private Optional<Double> rate(String id) {
+        return Optional.ofNullable(rates.get(id));
     }
 
     static String decimal(double value) {
@@ -179,7 +131,7 @@ record TopView(MemberStatuses cluster, long atNanos, Map<String, Double> rates, 
     }
 
     private void fields(Json json, String id, MemberStatus status, long nanos) {
-        json.field("role", role(status))
+        json.field("role", MemberTable.role(status))
                 .field("term", status.header().term())
                 .field("leader", status.leader())
                 .field("commit_index", status.commitIndex())

@@ -1,0 +1,93 @@
+package io.quorate.cli.status;
+
+import io.quorate.cli.output.Table;
+import io.quorate.cli.status.MemberStatuses.Row;
+import io.quorate.client.MemberStatus;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/**
+ * The table of members in {@code status} and {@code top}. It begins with id, role and term, and
+ * ends with the version. A member that is down shows its address, and then why it is down.
+ */
+final class MemberTable {
+
+    private static final String ADDRESS = "ADDRESS";
+
+    private final MemberStatuses cluster;
+    private final Map<String, BiFunction<Row, MemberStatus, Object>> columns =
+            new LinkedHashMap<>();
+
+    MemberTable(MemberStatuses cluster) {
+        this.cluster = cluster;
+        column("ID", (row, _) -> id(row));
+        column("ROLE", (_, status) -> role(status));
+        column(cluster.termLabel().toUpperCase(Locale.ROOT), (_, status) -> status.header().term());
+    }
+
+    /** Adds a column, whose cells are those of the members that responded. */
+    MemberTable column(String title, BiFunction<Row, MemberStatus, Object> cell) {
+        columns.put(title, cell);
+        return this;
+    }
+
+    /** Adds the commit index, the applied index and the lag. */
+    MemberTable progress() {
+        return column("COMMIT", (_, status) -> status.commitIndex())
+                .column("APPLIED", (_, status) -> status.appliedIndex())
+                .column("LAG", (_, status) -> cluster.lag(status));
+    }
+
+    /** Adds the address, which every table needs. */
+    MemberTable address() {
+        return column(ADDRESS, (row, _) -> row.address());
+    }
+
+    Table build() {
+        column("VERSION", (_, status) -> status.version());
+        var table = new Table(columns.keySet().toArray(String[]::new));
+        for (Row row : cluster.rows()) {
+            row.status()
+                    .ifPresentOrElse(
+                            status -> table.row(tone(status), cells(row, status)),
+                            () -> table.row(Table.Tone.BAD, cellsIfDown(row)));
+        }
+        return table;
+    }
+
+    private String[] cells(Row row, MemberStatus status) {
+        return columns.values().stream()
+                .map(cell -> cell.apply(row, status).toString())
+                .toArray(String[]::new);
+    }
+
+    private String[] cellsIfDown(Row row) {
+        var cells = new ArrayList<>(List.of(id(row), "down"));
+        int address = List.copyOf(columns.keySet()).indexOf(ADDRESS);
+        while (cells.size() < address) cells.add("");
+        cells.add(row.address());
+        cells.add(row.problem());
+        return cells.toArray(String[]::new);
+    }
+
+    private String id(Row row) {
+        return cluster.nameOf(row).orElse("?");
+    }
+
+    static String role(MemberStatus status) {
+        return status.role().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Table.Tone tone(MemberStatus status) {
+        return switch (status.role()) {
+            case LEADER -> Table.Tone.GOOD;
+            case MENDING -> Table.Tone.BAD;
+            case FOLLOWER, CANDIDATE, LEARNER, OUTSIDER, OTHER -> Table.Tone.PLAIN;
+        };
+    }
+}
