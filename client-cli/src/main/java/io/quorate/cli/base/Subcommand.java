@@ -107,9 +107,11 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
     /** The same for any outcome. */
     public final void printError(String reason, Outcome outcome, String why, Streams streams) {
         String verb = spec.qualifiedName().replaceFirst("^kvctl ", "");
-        String json = ErrorMessages.json(verb, reason, outcome, why, LeaderHint.NONE);
-        String text = "kvctl " + verb + ": " + why + ".";
-        streams.err().println(wantsJson() ? json : text);
+        String line =
+                wantsJson()
+                        ? ErrorMessages.json(verb, reason, outcome, why, LeaderHint.NONE)
+                        : "kvctl " + verb + ": " + why + ".";
+        streams.err().println(line);
     }
 
     /** Whether a shared option is on the command line, before or after the command's name. */

@@ -73,8 +73,12 @@ public final class IncrCommand extends WriteCommand {
             Optional<TxnResult> done =
                     compareAndSet(found, sum).map(store::txn).filter(TxnResult::succeeded);
             if (done.isPresent()) {
-                var json = new Json().object().field("sum", sum).header(done.get().header());
-                streams.line(wantsJson() ? json.end().toString() : Long.toString(sum));
+                if (wantsJson()) {
+                    var json = new Json().object().field("sum", sum).header(done.get().header());
+                    streams.line(json.end().toString());
+                } else {
+                    streams.line(Long.toString(sum));
+                }
                 return ExitCode.DONE;
             }
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MAX));

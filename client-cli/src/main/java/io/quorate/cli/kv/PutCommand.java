@@ -217,9 +217,9 @@ public final class PutCommand extends WriteCommand {
 
     private int putAll(Kv store, PairFile pairs, Streams streams) throws IOException {
         for (String warning : pairs.warnings()) {
-            String json = new Json().object().field("warning", warning).end().toString();
             String text = "kvctl put: " + warning + ". For a spreadsheet, use 'kvctl import'.";
-            streams.err().println(wantsJson() ? json : text);
+            if (wantsJson()) text = new Json().object().field("warning", warning).end().toString();
+            streams.err().println(text);
         }
         var writes = new WriteBatcher(store);
         Optional<Header> last;
@@ -231,11 +231,14 @@ public final class PutCommand extends WriteCommand {
             return reportPartial(
                     "the first " + writes.count() + " pairs are stored", ended, streams);
         }
-        var json = new Json().object().field("count", writes.count());
-        last.ifPresent(json::header);
-        String revision = last.map(header -> ", revision " + header.revision()).orElse("");
-        String text = "stored " + writes.count() + " keys" + revision;
-        streams.line(wantsJson() ? json.end().toString() : text);
+        if (wantsJson()) {
+            var json = new Json().object().field("count", writes.count());
+            last.ifPresent(json::header);
+            streams.line(json.end().toString());
+        } else {
+            String revision = last.map(header -> ", revision " + header.revision()).orElse("");
+            streams.line("stored " + writes.count() + " keys" + revision);
+        }
         return ExitCode.DONE;
     }
 

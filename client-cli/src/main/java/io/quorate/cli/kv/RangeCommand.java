@@ -126,14 +126,12 @@ public final class RangeCommand extends KvCommand {
     }
 
     private int count(CountResult result, Streams streams) throws IOException {
-        String json =
-                new Json()
-                        .object()
-                        .field("count", result.count())
-                        .header(result.header())
-                        .end()
-                        .toString();
-        streams.line(wantsJson() ? json : Long.toString(result.count()));
+        if (wantsJson()) {
+            var json = new Json().object().field("count", result.count()).header(result.header());
+            streams.line(json.end().toString());
+        } else {
+            streams.line(Long.toString(result.count()));
+        }
         return ExitCode.DONE;
     }
 

@@ -61,8 +61,8 @@ public final class ResolveCommand extends KvCommand {
                 seen.context()
                         .map(replaced -> store.put(bytes(key), merged, replaced).header())
                         .orElseGet(() -> replaceAll(store, merged));
-        String json = new Json().object().header(stored).end().toString();
-        streams.line(wantsJson() ? json : "stored" + HeaderFormatter.ofWrite(stored));
+        if (wantsJson()) streams.line(new Json().object().header(stored).end().toString());
+        else streams.line("stored" + HeaderFormatter.ofWrite(stored));
         return ExitCode.DONE;
     }
 

@@ -1,98 +1,92 @@
 package io.quorate.cli.output;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Groups;
 import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Base64;
-import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes one JSON value, field by field, in the order of the calls. */
+/**
+ * Writes one JSON object, field by field, in the order of the calls. A call that does not fit what
+ * is open throws {@link IllegalStateException}. The first instance loads Jackson, so make one only
+ * if it will be printed.
+ */
 public final class Json {
 
-    private final StringBuilder text = new StringBuilder();
+    private static final JsonFactory FACTORY =
+            new JsonFactoryBuilder()
+                    .characterEscapes(new Escapes())
+                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                    .build();
 
-    /** The brackets that will end what is open, the innermost first. */
-    private final Deque<Character> ends = new ArrayDeque<>();
+    private final StringWriter text = new StringWriter();
+    private final JsonGenerator generator;
 
-    private boolean first = true;
+    public Json() {
+        try {
+            generator = FACTORY.createGenerator(text);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
 
     /** Begins an object that is a list's element, or the whole. */
     public Json object() {
-        separate();
-        return begin('{', '}');
+        return write(generator::writeStartObject);
     }
 
     /** Begins an object under a name. */
     public Json object(String name) {
-        name(name);
-        return begin('{', '}');
+        return write(() -> generator.writeObjectFieldStart(name));
     }
 
     /** Begins a list under a name. */
     public Json list(String name) {
-        name(name);
-        return begin('[', ']');
+        return write(() -> generator.writeArrayFieldStart(name));
     }
 
     /** A text that is a list's element. */
     public Json value(String value) {
-        separate();
-        quote(value);
-        return this;
+        return write(() -> generator.writeString(value));
     }
 
-    /** Ends the innermost object. */
+    /** Ends the innermost object. The end of the whole frees the buffer for the next one. */
     public Json end() {
-        return end('}');
+        write(generator::writeEndObject);
+        return generator.getOutputContext().inRoot() ? write(generator::close) : this;
     }
 
     /** Ends the innermost list. */
     public Json endList() {
-        return end(']');
-    }
-
-    private Json begin(char bracket, char end) {
-        text.append(bracket);
-        ends.push(end);
-        first = true;
-        return this;
-    }
-
-    private Json end(char bracket) {
-        if (ends.isEmpty() || ends.pop() != bracket) {
-            throw new IllegalStateException(bracket + " does not end what is open");
-        }
-        text.append(bracket);
-        first = false;
-        return this;
+        return write(generator::writeEndArray);
     }
 
     public Json field(String name, String value) {
-        name(name);
-        quote(value);
-        return this;
+        return write(() -> generator.writeStringField(name, value));
     }
 
     public Json field(String name, long value) {
-        name(name);
-        text.append(value);
-        first = false;
-        return this;
+        return write(() -> generator.writeNumberField(name, value));
     }
 
     public Json field(String name, boolean value) {
-        name(name);
-        text.append(value);
-        first = false;
-        return this;
+        return write(() -> generator.writeBooleanField(name, value));
     }
 
     public Json field(String name, List<String> values) {
@@ -103,10 +97,9 @@ public final class Json {
 
     /** A number with so many decimals. */
     public Json field(String name, double value, int decimals) {
-        name(name);
-        text.append(String.format(Locale.ROOT, "%." + decimals + "f", value));
-        first = false;
-        return this;
+        String digits = String.format(Locale.ROOT, "%." + decimals + "f", value);
+        return write(() -> generator.writeFieldName(name))
+                .write(() -> generator.writeNumber(digits));
     }
 
     /** Bytes, in base64 always and as text if they are text. */
@@ -150,51 +143,53 @@ public final class Json {
                 .field("lease", kv.lease());
     }
 
-    private void name(String name) {
-        separate();
-        quote(name);
-        text.append(':');
-        first = true;
+    private interface Step {
+        void run() throws IOException;
     }
 
-    private void separate() {
-        if (!first) text.append(',');
-        first = false;
-    }
-
-    private void quote(String value) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '"' -> text.append("\\\"");
-                case '\\' -> text.append("\\\\");
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                default -> {
-                    if (c < ' ' || (Character.isSurrogate(c) && !isPaired(value, i))) {
-                        text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        text.append(c);
-                    }
-                }
-            }
+    private Json write(Step step) {
+        try {
+            step.run();
+            return this;
+        } catch (IOException misplaced) {
+            throw new IllegalStateException(misplaced);
         }
-        text.append('"');
-        first = false;
     }
 
-    private static boolean isPaired(String value, int i) {
-        char c = value.charAt(i);
-        if (Character.isHighSurrogate(c)) {
-            return i + 1 < value.length() && Character.isLowSurrogate(value.charAt(i + 1));
-        }
-        return i > 0 && Character.isHighSurrogate(value.charAt(i - 1));
-    }
-
+    /** The text. Half a surrogate pair has no UTF-8, and Jackson leaves it, so this escapes it. */
     @Override
     public String toString() {
-        return text.toString();
+        write(generator::flush);
+        String raw = text.toString();
+        var escaped = new StringBuilder(raw.length());
+        for (int i = 0, c; i < raw.length(); i += Character.charCount(c)) {
+            c = raw.codePointAt(i);
+            boolean isHalf = c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE;
+            if (isHalf) escaped.append("\\u").append(Integer.toHexString(c));
+            else escaped.appendCodePoint(c);
+        }
+        return escaped.toString();
+    }
+
+    /** The released output has numeric escapes for backspace and form feed. */
+    @SuppressWarnings("serial") // never serialized
+    private static final class Escapes extends CharacterEscapes {
+
+        private final int[] ascii = standardAsciiEscapesForJSON();
+
+        Escapes() {
+            ascii['\b'] = ESCAPE_STANDARD;
+            ascii['\f'] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int c) {
+            return null;
+        }
     }
 }
