@@ -85,7 +85,7 @@ final class KvctlProcessTest {
     }
 
     private void interruptOnceAsked(Process process) throws IOException, InterruptedException {
-        await(process, () -> member.asked() > 0);
+        await(process, () -> member.requests() > 0);
         interrupt(process);
     }
 
@@ -105,7 +105,7 @@ final class KvctlProcessTest {
 
     @Test
     void anInterruptedPutReportsThatItsOutcomeIsUnknown() throws Exception {
-        member.meet(new Behaviour.ServeAndStaySilent());
+        member.script(new Behaviour.ServeAndStaySilent());
         Process put = kvctl("put", "k", "v").start();
         interruptOnceAsked(put);
         String errors = errorsOf(put);
@@ -116,7 +116,7 @@ final class KvctlProcessTest {
 
     @Test
     void anInterruptedGetEndsAsInterruptedProgramsDo() throws Exception {
-        member.meet(new Behaviour.ServeAndStaySilent());
+        member.script(new Behaviour.ServeAndStaySilent());
         Process get = kvctl("get", "k").start();
         interruptOnceAsked(get);
         assertEquals(130, get.waitFor(), errorsOf(get));
@@ -159,13 +159,13 @@ final class KvctlProcessTest {
 
     @Test
     void aShellIsInterruptedCommandByCommand(@TempDir Path state) throws Exception {
-        member.meet(new Behaviour.ServeAndStaySilent());
+        member.script(new Behaviour.ServeAndStaySilent());
         ProcessBuilder shell = onTerminal("shell", "--history", "none");
         shell.environment().put("XDG_STATE_HOME", state.toString());
         Process process = shell.start();
         var keys = process.getOutputStream();
         type(keys, "get k\r");
-        await(process, () -> member.asked() > 0);
+        await(process, () -> member.requests() > 0);
         type(keys, "\003");
         type(keys, "put k v\r");
         await(process, () -> cluster.keyCount() == 1);

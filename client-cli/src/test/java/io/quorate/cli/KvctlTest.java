@@ -155,7 +155,7 @@ final class KvctlTest {
 
     @Test
     void anUnknownOutcomeIsExitCode4() {
-        cluster.member(1).meet(new Behaviour.ServeAndCut());
+        cluster.member(1).script(new Behaviour.ServeAndCut());
         KvctlRun put = kvctl("put", "a", "b");
         assertEquals(4, put.code());
         assertTrue(put.err().contains("the outcome of the put is unknown"), put.err());
@@ -163,7 +163,7 @@ final class KvctlTest {
 
     @Test
     void aRefusalIsExitCode1() {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
         KvctlRun get = kvctl("get", "a", "--keyspace", "nowhere");
         assertEquals(1, get.code());
         assertTrue(get.err().contains("the keyspace does not exist"), get.err());
@@ -176,7 +176,7 @@ final class KvctlTest {
     void errorsAreJsonIfJsonWasAskedFor() {
         var unknown =
                 new Behaviour.Refuse(ErrorReason.OUTCOME_UNKNOWN, OperationOutcome.UNKNOWN, "", 0);
-        cluster.member(1).meet(unknown);
+        cluster.member(1).script(unknown);
         KvctlRun put = kvctl("put", "a", "b", "-o", "json");
         assertEquals(4, put.code());
         assertTrue(
@@ -227,7 +227,7 @@ final class KvctlTest {
         KvctlRun delete = kvctl("delete", "--range", "a", "b", "--range", "y", "z");
         assertEquals(2, delete.code(), delete.err());
         assertTrue(delete.err().contains("'--range' should be specified only once"), delete.err());
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 
     private static void assertUsage(String expected, String... args) {

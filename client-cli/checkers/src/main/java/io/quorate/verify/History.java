@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The operations of all clients and their answers, in the order in which they began. Immutable.
+ * The operations of all clients and their responses, in the order in which they began. Immutable.
  *
  * @param operations ordered by {@code invoked}; the ids may have gaps
  */
@@ -17,7 +17,7 @@ public record History(List<Operation> operations) {
      * Copies the list.
      *
      * @throws IllegalArgumentException if it is out of order, or if a client began an operation
-     *     while it still waited for an answer
+     *     while it still waited for a response
      */
     public History {
         operations = List.copyOf(operations);
@@ -36,7 +36,7 @@ public record History(List<Operation> operations) {
         }
     }
 
-    /** A client may go on after an unknown outcome, because it no longer waits for an answer. */
+    /** A client may go on after an unknown outcome, because it no longer waits for a response. */
     private static boolean isOutstanding(Operation previous, Operation next) {
         return previous.isUnknown()
                 ? previous.endedNanos() == Operation.NEVER

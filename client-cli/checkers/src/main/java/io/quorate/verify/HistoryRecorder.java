@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Records the operations of clients as they happen. The checkers rely on the order of these calls.
- * So call {@link #invoked} before the request leaves, and {@link #completed} after its answer has
+ * So call {@link #invoked} before the request leaves, and {@link #completed} after its response has
  * arrived. Thread-safe.
  */
 public final class HistoryRecorder {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <pre>
  * quorate-history 1
  * i 0 3 0 0 1200 put k1 v17        operation 0, client 3, session, sequence, nanoseconds
- * e 0 1900 ok 88 stored            operation 0, nanoseconds, outcome, revision, answer
+ * e 0 1900 ok 88 stored            operation 0, nanoseconds, outcome, revision, response
  * i 1 4 0 0 2000 get k1 linearizable
  * e 1 2100 unknown
  * </pre>
@@ -94,12 +94,12 @@ public final class HistoryText {
             if (!FORMAT.equals(source.readLine())) {
                 throw new IllegalArgumentException("it does not begin with " + FORMAT);
             }
-            var reading = new Reading();
+            var parser = new Parser();
             for (String line = source.readLine(); line != null; line = source.readLine()) {
                 number++;
-                reading.line(new Tokens.Reader(line));
+                parser.line(new Tokens.Reader(line));
             }
-            return reading.history();
+            return parser.history();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -108,7 +108,7 @@ public final class HistoryText {
     }
 
     /** The operations read so far. Each is unknown until its end is read. */
-    private static final class Reading {
+    private static final class Parser {
 
         private final List<Operation> operations = new ArrayList<>();
         private final Map<Integer, Integer> open = new TreeMap<>();

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * A request of a client. Values and list elements should be unique within a history. Then each
- * answer shows which operation it saw, and the checkers find most.
+ * response shows which operation it saw, and the checkers find most.
  */
 public sealed interface Invocation {
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param session its session; 0 for none
  * @param sequence its number in the session; 0 for none
  * @param invoked when it began, as a place in the order of all events of the history
- * @param completed when its answer came, as a place in the same order; {@link #NEVER} if the
+ * @param completed when its response came, as a place in the same order; {@link #NEVER} if the
  *     outcome is unknown, even after the client gave up
  * @param invokedNanos when it began, for people; the checkers use {@code invoked}
  * @param endedNanos when its client went on, for people; {@link #NEVER} if it did not
@@ -49,14 +49,14 @@ public record Operation(
         return completed < other.invoked;
     }
 
-    /** The answer, if the operation succeeded. */
+    /** The response, if the operation succeeded. */
     public Optional<Response> response() {
         return outcome instanceof Outcome.Ok(Response response, long revision)
                 ? Optional.of(response)
                 : Optional.empty();
     }
 
-    /** The revision in its answer; 0 if there is none. */
+    /** The revision in its response; 0 if there is none. */
     public long revision() {
         return outcome instanceof Outcome.Ok(Response response, long revision) ? revision : 0;
     }

@@ -2,7 +2,7 @@ package io.quorate.verify;
 
 import java.util.List;
 
-/** The answer of the store to an {@link Invocation} that succeeded. */
+/** The response of the store to an {@link Invocation} that succeeded. */
 public sealed interface Response {
 
     /** The value, the element or the addend is stored. */
@@ -33,7 +33,7 @@ public sealed interface Response {
         }
     }
 
-    /** The value of a counter. The answer to an add includes the add. */
+    /** The value of a counter. The response to an add includes the add. */
     record Sum(long sum) implements Response {}
 
     /** All pairs of a range, keys ascending. */

@@ -12,7 +12,7 @@ public sealed interface Verdict {
     /**
      * The property holds.
      *
-     * @param checked how many operations the checker looked at; a check of nothing holds, too
+     * @param checked how many operations the checker checked; a check of nothing holds, too
      */
     record Holds(long checked) implements Verdict {}
 

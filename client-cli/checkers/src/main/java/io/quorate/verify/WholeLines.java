@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 
 /**
  * A {@linkplain HistoryText history's text} up to its last line end. The beginning of a line that
- * was cut can look like another answer, or end inside a character. The caller closes the source.
+ * was cut can look like another response, or end inside a character. The caller closes the source.
  */
 public final class WholeLines extends InputStream {
 

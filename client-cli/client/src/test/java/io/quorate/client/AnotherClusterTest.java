@@ -59,7 +59,7 @@ final class AnotherClusterTest extends ClientCases {
         KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
         var failed = assertThrows(NotDoneException.class, () -> write.accept(client));
         assertTrue(failed.facts().contains("WRONG_CLUSTER"), failed.facts());
-        assertEquals(0, other.member(1).asked(), "nothing of it was read there");
+        assertEquals(0, other.member(1).requests(), "nothing of it was read there");
         assertEquals(0, other.keyCount());
     }
 

@@ -36,8 +36,8 @@ final class BackgroundCallsTest extends ClientCases {
         HeldLease lease = client.leases().hold(Duration.ofSeconds(6));
         client.watch(WatchQuery.key(KEY));
         assertThrows(NotDoneException.class, () -> client.get(KEY));
-        int before = cluster.member(1).asked();
-        await(() -> cluster.member(1).asked() > before || lease.lost().isDone());
+        int before = cluster.member(1).requests();
+        await(() -> cluster.member(1).requests() > before || lease.lost().isDone());
         assertTrue(lease.isHeld());
         lease.close();
         assertEquals(0, cluster.leaseCount());

@@ -37,7 +37,7 @@ final class BalancedAddressTest extends ClientCases {
             KvClient client = through(balancer);
             String first = reader(client);
             cluster.member(Integer.parseInt(first.substring(1)))
-                    .meet(
+                    .script(
                             new Behaviour.Refuse(
                                     ErrorReason.OUTCOME_UNKNOWN, OperationOutcome.UNKNOWN, "", 0));
 
@@ -50,7 +50,7 @@ final class BalancedAddressTest extends ClientCases {
     @Test
     void aCallAndAPipelineLeaveAMemberThatIsNeverReady() {
         for (int i = 0; i < 10_000; i++)
-            cluster.member(1).meet(Behaviour.refuse(ErrorReason.NO_LEADER));
+            cluster.member(1).script(Behaviour.refuse(ErrorReason.NO_LEADER));
         try (var balancer = new Balancer(cluster.addresses().subList(0, 2))) {
             KvClient client = through(balancer);
             assertEquals("n2", reader(client));

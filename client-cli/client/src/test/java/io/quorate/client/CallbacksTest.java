@@ -80,7 +80,7 @@ final class CallbacksTest extends ClientCases {
             var release = new CountDownLatch(2);
             List<CompletableFuture<Void>> both = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+                cluster.member(1).script(new Behaviour.ServeAndStaySilent());
                 both.add(
                         client.getAsync(KEY)
                                 .handle(
@@ -90,7 +90,7 @@ final class CallbacksTest extends ClientCases {
                                             return null;
                                         }));
             }
-            while (cluster.member(1).asked() < 2 * round) Thread.onSpinWait();
+            while (cluster.member(1).requests() < 2 * round) Thread.onSpinWait();
             client.close();
             ended(CompletableFuture.allOf(both.toArray(CompletableFuture[]::new)));
         }
@@ -150,7 +150,7 @@ final class CallbacksTest extends ClientCases {
     @Test
     void anyCompletionWakesAWaiter() {
         KvClient client = client(task -> {});
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var silent = client.getAsync(KEY).completeOnTimeout(null, 50, TimeUnit.MILLISECONDS);
         assertEquals(null, silent.join());
     }

@@ -77,7 +77,7 @@ final class GivenMemberTest extends ClientCases {
 
             snapshots.release(KEY).join();
 
-            assertEquals(1, taker.asked());
+            assertEquals(1, taker.requests());
         }
     }
 

@@ -24,7 +24,7 @@ final class HeldLeaseTest extends ClientCases {
     private static final Duration TTL = Duration.ofSeconds(3);
 
     private void awaitRequests(int count) {
-        while (cluster.member(1).asked() < count) Thread.onSpinWait();
+        while (cluster.member(1).requests() < count) Thread.onSpinWait();
     }
 
     @Test
@@ -43,7 +43,7 @@ final class HeldLeaseTest extends ClientCases {
     @Test
     void theHolderIsNotifiedWhenALeaseExpires() throws Exception {
         HeldLease lease = client().leases().hold(TTL);
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));
         assertEquals(Reason.LEASE_NOT_FOUND, lease.lost().get(20, TimeUnit.SECONDS).reason());
         assertFalse(lease.isHeld());
     }
@@ -76,7 +76,7 @@ final class HeldLeaseTest extends ClientCases {
     void closingALeaseTakesNoLongerThanTheClientsTimeout() {
         KvClient client = client(Duration.ofMillis(200), cluster.addresses());
         HeldLease lease = client.leases().hold(Duration.ofDays(1));
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         lease.close();
         assertFalse(lease.isHeld());
     }

@@ -34,7 +34,7 @@ final class HeldLockTest extends ClientCases {
         KvClient client = client();
         try (HeldLock lock = client.locks().lock(JOBS)) {
             lock.fenced().put(KEY, VALUE);
-            cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID));
+            cluster.member(1).script(Behaviour.refuse(ErrorReason.INVALID));
         }
         assertEquals(1, cluster.leaseCount());
     }
@@ -89,7 +89,7 @@ final class HeldLockTest extends ClientCases {
     void aLockThatIsTakenWhileItsClientClosesIsNotKept() {
         KvClient client = client();
         client.locks().lock(JOBS);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var closing = CompletableFuture.runAsync(client::close);
         while (cluster.leaseCount() > 0) Thread.onSpinWait();
         assertThrows(KvException.class, () -> client.locks().lock(KEY));
@@ -104,13 +104,13 @@ final class HeldLockTest extends ClientCases {
         var locks = client.locks().withTtl(Duration.ofSeconds(1));
         var taking = locks.lockAsync(JOBS);
         int pauses = 50; // of 25 ms at least, but for the first ones
-        while (asked() < pauses * cluster.members().size()) Thread.onSpinWait();
+        while (requests() < pauses * cluster.members().size()) Thread.onSpinWait();
         cluster.elect(cluster.member(1));
         assertTrue(taking.join().orElseThrow().isHeld());
     }
 
-    private int asked() {
-        return cluster.members().stream().mapToInt(FakeMember::asked).sum();
+    private int requests() {
+        return cluster.members().stream().mapToInt(FakeMember::requests).sum();
     }
 
     @Test
@@ -147,7 +147,7 @@ final class HeldLockTest extends ClientCases {
     void aClientClosesAlthoughItsLocksCannotBeGivenBack() {
         KvClient client = client();
         client.locks().lock(JOBS);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         client.close();
     }
 

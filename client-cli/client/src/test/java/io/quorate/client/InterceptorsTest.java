@@ -60,7 +60,7 @@ final class InterceptorsTest extends ClientCases {
     void anInterceptorSeesEachAttemptInTheContextOfTheCaller() throws Exception {
         KvClient client = client(Duration.ofSeconds(20), new Noting());
         // The only member is asked again after a pause.
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.OVERLOADED));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.OVERLOADED));
         Context.current().withValue(CALLER, "me").call(() -> client.put(KEY, VALUE));
         client.range(RangeQuery.prefix(KEY));
         assertEquals(List.of("Put by me", "Put by me", "Range by null"), List.copyOf(seen));

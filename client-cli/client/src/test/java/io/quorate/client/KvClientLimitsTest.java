@@ -38,11 +38,11 @@ final class KvClientLimitsTest extends ClientCases {
         var client = KvClient.builder().endpoints(cluster.addresses()).outstandingMax(2).build();
         opened.add(client);
         client.put(KEY, VALUE);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var silent = client.putAsync(KEY, VALUE);
-        while (cluster.member(1).asked() < 2) Thread.onSpinWait();
+        while (cluster.member(1).requests() < 2) Thread.onSpinWait();
         client.put(KEY, VALUE);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var alsoSilent = client.putAsync(KEY, VALUE);
         var refused = assertThrows(NotDoneException.class, () -> client.get(KEY));
         assertEquals(Reason.OVERLOADED, refused.reason());
@@ -61,9 +61,9 @@ final class KvClientLimitsTest extends ClientCases {
                         .batching(Batching.ALWAYS)
                         .build();
         opened.add(client);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         client.putAsync(KEY, VALUE);
-        while (cluster.member(1).asked() < 1) Thread.onSpinWait();
+        while (cluster.member(1).requests() < 1) Thread.onSpinWait();
         var gate = new CompletableFuture<Void>();
         client.execute(gate::join);
         assertTrue(client.putAsync(KEY, VALUE).cancel(true));
@@ -98,9 +98,9 @@ final class KvClientLimitsTest extends ClientCases {
     void closingTellsEveryOutstandingCallHowItEnded() throws InterruptedException {
         KvClient client = client();
         client.put(KEY, VALUE);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var sent = client.putAsync(KEY, VALUE);
-        while (cluster.member(1).asked() < 2) Thread.onSpinWait();
+        while (cluster.member(1).requests() < 2) Thread.onSpinWait();
         cluster.depose();
         client.close();
         assertEquals(Outcome.UNKNOWN, outcomeOf(sent));
@@ -111,7 +111,7 @@ final class KvClientLimitsTest extends ClientCases {
     @Test
     void anInterruptedThreadLearnsWhatBecameOfItsWrite() throws InterruptedException {
         KvClient client = client();
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var seen = new CompletableFuture<String>();
         Thread writer =
                 Thread.ofPlatform()
@@ -124,7 +124,7 @@ final class KvClientLimitsTest extends ClientCases {
                                     boolean flag = Thread.currentThread().isInterrupted();
                                     seen.complete(failed.reason() + " " + flag);
                                 });
-        while (cluster.member(1).asked() < 1) Thread.onSpinWait();
+        while (cluster.member(1).requests() < 1) Thread.onSpinWait();
         writer.interrupt();
         writer.join();
         assertEquals("CANCELLED true", seen.join());
@@ -142,7 +142,7 @@ final class KvClientLimitsTest extends ClientCases {
         assertThrows(NotDoneException.class, () -> client.put(Bytes.EMPTY, VALUE));
         assertThrows(NotDoneException.class, () -> client.get(over8k));
         assertThrows(NotDoneException.class, () -> client.put(KEY, over1m));
-        assertEquals(2, cluster.member(1).asked());
+        assertEquals(2, cluster.member(1).requests());
     }
 
     @Test
@@ -152,7 +152,7 @@ final class KvClientLimitsTest extends ClientCases {
         Txn three = Txn.putAll(Map.of(KEY, half, Bytes.utf8("b"), half, Bytes.utf8("c"), half));
         var refused = assertThrows(NotDoneException.class, () -> client.txn(three));
         assertEquals(Reason.INVALID, refused.reason());
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 
     @Test

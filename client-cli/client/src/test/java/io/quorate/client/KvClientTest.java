@@ -49,7 +49,7 @@ final class KvClientTest extends ClientCases {
         KvClient client = client(Duration.ofSeconds(20), List.of(cluster.member(1).address()));
         assertEquals("n3", client.put(KEY, VALUE).header().node());
         assertEquals("n3", client.put(KEY, VALUE).header().node());
-        assertEquals(1, cluster.member(1).asked());
+        assertEquals(1, cluster.member(1).requests());
     }
 
     @Test
@@ -100,10 +100,10 @@ final class KvClientTest extends ClientCases {
     @Test
     void aWriteWhoseConnectionBreaksIsUnknownWhetherItTookEffectOrNot() {
         KvClient client = client();
-        cluster.member(1).meet(new Behaviour.Cut());
+        cluster.member(1).script(new Behaviour.Cut());
         assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertEquals(Optional.empty(), client.get(KEY).kv());
-        cluster.member(1).meet(new Behaviour.ServeAndCut());
+        cluster.member(1).script(new Behaviour.ServeAndCut());
         assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertTrue(client.get(KEY).kv().isPresent());
     }
@@ -112,7 +112,7 @@ final class KvClientTest extends ClientCases {
     void aWriteOnAConnectionThatStoodIsUnknownWhenItBreaks() {
         KvClient client = client();
         client.put(KEY, VALUE);
-        cluster.member(1).meet(new Behaviour.Cut());
+        cluster.member(1).script(new Behaviour.Cut());
         var failed = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertEquals(Reason.CONNECTION_LOST, failed.reason());
     }
@@ -121,7 +121,7 @@ final class KvClientTest extends ClientCases {
     void aWriteThatStaysUnansweredIsUnknownAtItsDeadline() {
         KvClient client = client(Duration.ofMillis(300), cluster.addresses());
         client.get(KEY);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var failed = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertEquals(Reason.DEADLINE_PASSED, failed.reason());
     }
@@ -129,10 +129,11 @@ final class KvClientTest extends ClientCases {
     @Test
     void anErrorWithoutTheProtocolsDetailLeavesAWriteUnknownAndIsRetriedForARead() {
         KvClient client = client();
-        cluster.member(1).meet(new Behaviour.FailPlainly(Status.INTERNAL.withDescription("oops")));
+        cluster.member(1)
+                .script(new Behaviour.FailPlainly(Status.INTERNAL.withDescription("oops")));
         var failed = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertTrue(failed.facts().contains("oops"), failed.facts());
-        cluster.member(2).meet(new Behaviour.FailPlainly(Status.INTERNAL));
+        cluster.member(2).script(new Behaviour.FailPlainly(Status.INTERNAL));
         assertEquals(Optional.empty(), client.get(KEY).kv());
     }
 
@@ -140,25 +141,25 @@ final class KvClientTest extends ClientCases {
     void refusalsThatAreNotDoneAreRetriedAndTheOthersAreReported() {
         KvClient client = client();
         cluster.member(1)
-                .meet(
+                .script(
                         Behaviour.refuse(ErrorReason.NO_LEADER),
                         new Behaviour.Refuse(
                                 ErrorReason.OVERLOADED, OperationOutcome.NOT_DONE, "", 20));
         cluster.member(2)
-                .meet(
+                .script(
                         Behaviour.refuse(ErrorReason.SHUTTING_DOWN),
                         Behaviour.refuse(ErrorReason.NO_SPACE));
-        cluster.member(3).meet(Behaviour.refuse(ErrorReason.NOT_CONFIRMED));
+        cluster.member(3).script(Behaviour.refuse(ErrorReason.NOT_CONFIRMED));
         assertEquals(1, client.put(KEY, VALUE).header().revision());
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.KEYSPACE_FULL));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.KEYSPACE_FULL));
         var full = assertThrows(NotDoneException.class, () -> client.put(KEY, VALUE));
         assertEquals(Reason.KEYSPACE_FULL, full.reason());
         var lost =
                 new Behaviour.Refuse(ErrorReason.OUTCOME_UNKNOWN, OperationOutcome.UNKNOWN, "", 0);
-        cluster.member(1).meet(lost);
+        cluster.member(1).script(lost);
         assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         cluster.member(1)
-                .meet(
+                .script(
                         new Behaviour.Refuse(
                                 ErrorReason.SHUTTING_DOWN, OperationOutcome.DONE, "", 0));
         assertThrows(DoneException.class, () -> client.put(KEY, VALUE));
@@ -166,7 +167,7 @@ final class KvClientTest extends ClientCases {
 
     @Test
     void aReadSurvivesEveryConnectionBreakingOnce() {
-        cluster.members().forEach(member -> member.meet(new Behaviour.Cut()));
+        cluster.members().forEach(member -> member.script(new Behaviour.Cut()));
         assertEquals(Optional.empty(), client().get(KEY).kv());
     }
 
@@ -206,7 +207,7 @@ final class KvClientTest extends ClientCases {
     void aRangeIsGatheredOverItsPagesAndBegunAnewIfItBreaks() {
         KvClient client = client();
         for (char c = 'a'; c <= 'g'; c++) client.put(Bytes.utf8("r/" + c), VALUE);
-        cluster.member(1).meet(new Behaviour.PageAndCut());
+        cluster.member(1).script(new Behaviour.PageAndCut());
         var range = client.range(RangeQuery.prefix(Bytes.utf8("r/")));
         assertEquals(7, range.kvs().size());
         assertFalse(range.more());
@@ -228,7 +229,7 @@ final class KvClientTest extends ClientCases {
             while (pages.hasNext()) sizes.add(pages.next().kvs().size());
         }
         assertEquals(List.of(2, 2, 1), sizes);
-        cluster.member(1).meet(new Behaviour.PageAndCut());
+        cluster.member(1).script(new Behaviour.PageAndCut());
         try (var pages = client.pages(RangeQuery.prefix(Bytes.utf8("r/")))) {
             assertEquals(2, pages.next().kvs().size());
             assertThrows(NotDoneException.class, pages::hasNext);

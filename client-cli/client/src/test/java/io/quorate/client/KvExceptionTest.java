@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 final class KvExceptionTest extends ClientCases {
 
     private void refuseNext(ErrorReason reason) {
-        cluster.member(1).meet(Behaviour.refuse(reason));
+        cluster.member(1).script(Behaviour.refuse(reason));
     }
 
     /** Its own frames are there, and none of what the event loop was at. */
@@ -80,7 +80,7 @@ final class KvExceptionTest extends ClientCases {
         assertFalse(KvException.invalid("a key").isRetryable());
         KvClient client = client(Duration.ofMillis(300), cluster.addresses());
         client.with(client.options().withTimeout(Duration.ofSeconds(20))).get(KEY);
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var lost = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertFalse(lost.isRetryable());
     }

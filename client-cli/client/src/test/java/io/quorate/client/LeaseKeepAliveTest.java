@@ -34,7 +34,7 @@ final class LeaseKeepAliveTest extends ClientCases {
         KvClient client = client();
         LeaseKeepAlive one =
                 client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.LEASE_EXISTS));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.LEASE_EXISTS));
         LeaseKeepAlive twin =
                 client.await(() -> LeaseKeepAlive.granted(client, TTL, new SplittableRandom(5)));
         assertNotEquals(one.id(), twin.id());
@@ -44,7 +44,7 @@ final class LeaseKeepAliveTest extends ClientCases {
     void aGrantFailsIfAllDrawnIdsAreTaken() {
         KvClient client = client();
         cluster.member(1)
-                .meet(
+                .script(
                         Collections.nCopies(8, Behaviour.refuse(ErrorReason.LEASE_EXISTS))
                                 .toArray(Behaviour[]::new));
         var failed =
@@ -62,9 +62,9 @@ final class LeaseKeepAliveTest extends ClientCases {
     void aLeaseOfThirtyDaysIsRenewed() {
         KvClient client = client();
         LeaseKeepAlive lease = granted(client, Duration.ofDays(30));
-        long before = cluster.member(1).asked();
+        long before = cluster.member(1).requests();
         client.execute(lease::renew);
-        await(() -> cluster.member(1).asked() > before);
+        await(() -> cluster.member(1).requests() > before);
     }
 
     private static LeaseKeepAlive granted(KvClient client, Duration ttl) {

@@ -103,8 +103,8 @@ final class ListenersTest extends ClientCases {
         var release = new CountDownLatch(1);
         HeldLock lock = client.locks().withTtl(Duration.ofSeconds(1)).lock(Bytes.utf8("jobs"));
         client.getAsync(KEY).thenRun(() -> await(release));
-        int before = cluster.member(1).asked();
-        while (cluster.member(1).asked() < before + 5) Thread.onSpinWait();
+        int before = cluster.member(1).requests();
+        while (cluster.member(1).requests() < before + 5) Thread.onSpinWait();
         assertTrue(lock.isHeld());
         assertFalse(lock.lost().isDone());
         release.countDown();

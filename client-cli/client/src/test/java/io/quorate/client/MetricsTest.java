@@ -47,7 +47,8 @@ final class MetricsTest extends ClientCases {
         client.putAsync(KEY, VALUE).get();
         client.range(RangeQuery.prefix(KEY));
         client.leases().grant(Duration.ofSeconds(30));
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID), new Behaviour.ServeAndCut());
+        cluster.member(1)
+                .script(Behaviour.refuse(ErrorReason.INVALID), new Behaviour.ServeAndCut());
         assertThrows(NotDoneException.class, () -> client.put(KEY, VALUE));
         assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
         assertEquals(2, calls("kv.put", "ok"));
@@ -86,7 +87,7 @@ final class MetricsTest extends ClientCases {
         var locks = client.locks().withTtl(Duration.ofSeconds(1));
         locks.lock(Bytes.utf8("released")).close();
         HeldLock lost = locks.lock(KEY);
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));
         lost.lost().get(20, TimeUnit.SECONDS);
         assertEquals(1, registry.get("quorate.client.leases.lost").counter().count());
     }

@@ -80,14 +80,15 @@ final class MovedMembersTest extends ClientCases {
         cluster.elect(cluster.member(2));
         for (int i = 0; i < 4; i++) awaitSearch(client);
         long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
-        assertTrue(cluster.statusesTold() <= seconds, () -> cluster.statusesTold() + " questions");
+        assertTrue(
+                cluster.statusesServed() <= seconds, () -> cluster.statusesServed() + " questions");
     }
 
     /** Works until the client has asked where the members are, and has had the response. */
     private void awaitSearch(KvClient client) {
-        int before = cluster.statusesTold();
+        int before = cluster.statusesServed();
         long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (cluster.statusesTold() == before) {
+        while (cluster.statusesServed() == before) {
             assertTrue(System.nanoTime() - end < 0, "the client does not ask");
             client.get(KEY);
         }

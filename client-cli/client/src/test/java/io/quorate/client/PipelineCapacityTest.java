@@ -24,7 +24,7 @@ final class PipelineCapacityTest extends ClientCases {
         Bytes large = Bytes.copyOf(new byte[Limits.VALUE_BYTES_MAX]);
         var pipeline = client.pipeline();
         for (int i = 0; i < 20; i++) {
-            cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID));
+            cluster.member(1).script(Behaviour.refuse(ErrorReason.INVALID));
             var asked = new CompletableFuture<CompletableFuture<PutResult>>();
             client.execute(() -> asked.complete(pipeline.put(KEY, large)));
             var failed = assertThrows(CompletionException.class, () -> asked.join().join());

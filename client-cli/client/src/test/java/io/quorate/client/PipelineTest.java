@@ -49,7 +49,7 @@ final class PipelineTest extends ClientCases {
 
     @Test
     void theOrderSurvivesRejections() {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.OVERLOADED));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.OVERLOADED));
         try (var pipeline = client().pipeline()) {
             var first = pipeline.put(KEY, text(1));
             var second = pipeline.put(KEY, text(2));
@@ -70,7 +70,7 @@ final class PipelineTest extends ClientCases {
     @Test
     void aWriteOnAStreamThatBreaksIsUnknownAndTheNextIsDone() throws InterruptedException {
         try (var pipeline = client().pipeline()) {
-            cluster.member(1).meet(new Behaviour.ServeAndCut());
+            cluster.member(1).script(new Behaviour.ServeAndCut());
             assertEquals(Outcome.UNKNOWN, outcomeOf(pipeline.put(KEY, text(1))));
             assertEquals("n1", pipeline.put(KEY, text(2)).join().header().node());
         }
@@ -89,7 +89,7 @@ final class PipelineTest extends ClientCases {
 
     @Test
     void anOperationTimesOutAndThePipelineContinues() throws InterruptedException {
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var client = client(Duration.ofMillis(300), cluster.addresses());
         try (var pipeline = client.pipeline()) {
             assertEquals(Outcome.UNKNOWN, outcomeOf(pipeline.put(KEY, VALUE)));
@@ -144,7 +144,7 @@ final class PipelineTest extends ClientCases {
     @Test
     void closingKeepsQuietAboutWhatWasCancelled() {
         Pipeline pipeline = client().pipeline();
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         assertTrue(pipeline.put(KEY, VALUE).cancel(true));
         pipeline.close();
     }
@@ -170,9 +170,9 @@ final class PipelineTest extends ClientCases {
     void aClosedClientEndsItsPipelines() throws InterruptedException {
         KvClient client = client();
         var pipeline = client.pipeline();
-        cluster.member(1).meet(new Behaviour.ServeAndStaySilent());
+        cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         var silent = pipeline.put(KEY, VALUE);
-        while (cluster.member(1).asked() < 1) Thread.onSpinWait();
+        while (cluster.member(1).requests() < 1) Thread.onSpinWait();
         client.close();
         assertEquals(Outcome.UNKNOWN, outcomeOf(silent));
         assertEquals(Outcome.NOT_DONE, outcomeOf(pipeline.put(KEY, VALUE)));

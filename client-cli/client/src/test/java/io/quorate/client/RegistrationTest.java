@@ -60,7 +60,7 @@ final class RegistrationTest extends ClientCases {
         KvClient client = client();
         for (int i = 1; i < PLACES_MAX; i++) client.exactlyOnce();
         KvClient forgotten = client.exactlyOnce();
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.CLIENT_UNKNOWN));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.CLIENT_UNKNOWN));
         var failed = assertThrows(NotDoneException.class, () -> forgotten.put(KEY, VALUE));
         assertEquals(Reason.CLIENT_UNKNOWN, failed.reason());
         client.exactlyOnce().put(KEY, VALUE);
@@ -71,7 +71,7 @@ final class RegistrationTest extends ClientCases {
     @Test
     void aRegistrationIsRenewedAgainAndAgain() {
         new Registration(client().core.routes().first(), 1, 300).startRenewing();
-        await(() -> cluster.member(1).asked() > 3);
+        await(() -> cluster.member(1).requests() > 3);
     }
 
     @Test

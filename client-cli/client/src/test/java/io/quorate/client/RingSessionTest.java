@@ -80,7 +80,7 @@ final class RingSessionTest extends ClientCases {
     }
 
     private ByteString contextAfterAnInvalidPut(Session session) {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.INVALID));
         assertThrows(NotDoneException.class, () -> session.put(KEY, VALUE));
         session.put(KEY, VALUE);
         return cluster.member(1).lastContext().getQuorum().getContext();

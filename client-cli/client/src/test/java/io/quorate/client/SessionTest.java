@@ -113,7 +113,7 @@ final class SessionTest extends ClientCases {
         Session session = client().session();
         session.put(KEY, VALUE);
         Token before = session.token();
-        cluster.member(1).meet(new Behaviour.Cut());
+        cluster.member(1).script(new Behaviour.Cut());
         assertThrows(OutcomeUnknownException.class, () -> session.put(KEY, VALUE));
         assertEquals(before, session.token());
     }
@@ -125,7 +125,7 @@ final class SessionTest extends ClientCases {
         client().put(KEY, VALUE);
         var notKept =
                 new Behaviour.Refuse(ErrorReason.ANSWER_NOT_KEPT, OperationOutcome.DONE, "", 0);
-        cluster.member(1).meet(notKept);
+        cluster.member(1).script(notKept);
         var done = assertThrows(DoneException.class, () -> session.put(KEY, VALUE));
         assertEquals(OptionalLong.of(2), done.revision());
         assertEquals(TokenTest.token(CLUSTER, 0, 0, 2), session.token());
@@ -136,7 +136,7 @@ final class SessionTest extends ClientCases {
         Session session = client().session();
         session.put(KEY, VALUE);
         String better = cluster.member(3).address();
-        cluster.member(1).meet(behind(better));
+        cluster.member(1).script(behind(better));
         assertEquals("n3", session.get(KEY).header().node());
     }
 
@@ -144,10 +144,10 @@ final class SessionTest extends ClientCases {
     void membersThatAreBehindAreAskedAgainUntilTheTimeIsOver() {
         Session session =
                 client(Duration.ofSeconds(2), List.of(cluster.member(1).address())).session();
-        for (int i = 0; i < 1_000; i++) cluster.member(1).meet(behind(""));
+        for (int i = 0; i < 1_000; i++) cluster.member(1).script(behind(""));
         var failed = assertThrows(NotDoneException.class, () -> session.get(KEY));
         assertEquals(Reason.BEHIND, failed.reason());
-        assertTrue(cluster.member(1).asked() > 2);
+        assertTrue(cluster.member(1).requests() > 2);
     }
 
     private static Behaviour behind(String better) {
@@ -162,11 +162,12 @@ final class SessionTest extends ClientCases {
                         ErrorReason.OTHER_EPOCH,
                         ErrorReason.FUTURE_FLOOR)) {
             Session session = client().session();
-            cluster.member(1).meet(new Behaviour.Refuse(reason, OperationOutcome.NOT_DONE, "", 0));
+            cluster.member(1)
+                    .script(new Behaviour.Refuse(reason, OperationOutcome.NOT_DONE, "", 0));
             var failed = assertThrows(NotDoneException.class, () -> session.get(KEY));
             assertEquals(Reason.valueOf(reason.name()), failed.reason());
         }
-        assertEquals(3, cluster.member(1).asked());
+        assertEquals(3, cluster.member(1).requests());
     }
 
     @Test

@@ -23,7 +23,7 @@ final class WaitingCallsTest extends ClientCases {
     @Test
     void aCallThatPausedTwiceInARowIsForgottenWhenItIsAnswered() throws InterruptedException {
         var member = cluster.member(1);
-        member.meet(Behaviour.refuse(ErrorReason.OVERLOADED));
+        member.script(Behaviour.refuse(ErrorReason.OVERLOADED));
         ClientContext core = core();
         var calls =
                 new CallFactory(
@@ -31,7 +31,7 @@ final class WaitingCallsTest extends ClientCases {
         try {
             var found = CallFutures.<GetResult>start(future -> calls.get(KEY, future));
             assertEquals(Outcome.DONE, outcomeOf(found));
-            assertEquals(2, member.asked());
+            assertEquals(2, member.requests());
             assertEquals(Set.of(), waiting(core));
         } finally {
             core.close();
@@ -42,7 +42,7 @@ final class WaitingCallsTest extends ClientCases {
     void aPipelineThatIsClosedInAPauseIsForgotten() {
         var full =
                 new Behaviour.Refuse(ErrorReason.OVERLOADED, OperationOutcome.NOT_DONE, "", 60_000);
-        cluster.member(1).meet(full);
+        cluster.member(1).script(full);
         ClientContext core = core();
         try {
             var pipeline = Pipeline.of(core, RequestOptions.defaults(), Optional.empty());

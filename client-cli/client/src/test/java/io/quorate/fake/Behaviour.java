@@ -6,10 +6,10 @@ import io.quorate.v1.OperationOutcome;
 /** What a member does with one request. */
 public sealed interface Behaviour {
 
-    /** Serves it, so that a later request meets the next behaviour. */
+    /** Serves it, so that a later request gets the next behaviour. */
     record Serve() implements Behaviour {}
 
-    /** Refuses, in the protocol's words; names a leader if it is asked to. */
+    /** Refuses, in the protocol's words; names a leader if one is given. */
     record Refuse(ErrorReason reason, OperationOutcome outcome, String leaderAddress, long retryMs)
             implements Behaviour {}
 
@@ -19,13 +19,13 @@ public sealed interface Behaviour {
     /** Resets the connection before it takes effect. */
     record Cut() implements Behaviour {}
 
-    /** Takes effect, then resets the connection in place of an answer. */
+    /** Takes effect, then resets the connection in place of a response. */
     record ServeAndCut() implements Behaviour {}
 
-    /** Takes effect, but no answer ever comes. */
+    /** Takes effect, but no response ever comes. */
     record ServeAndStaySilent() implements Behaviour {}
 
-    /** Of a range: answers with the first page, then resets the connection. */
+    /** Of a range: sends the first page, then resets the connection. */
     record PageAndCut() implements Behaviour {}
 
     /** Leaves the outcome of a write unknown, and the connection open. */

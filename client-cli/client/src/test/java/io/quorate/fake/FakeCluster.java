@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * Members that speak the real protocol over real sockets and keep one map between them: what the
- * client and kvctl are tested against. Each can be told to fail in a chosen way.
+ * client and kvctl are tested against. Each can be made to fail in a chosen way.
  */
 public final class FakeCluster implements AutoCloseable {
 
@@ -37,7 +37,7 @@ public final class FakeCluster implements AutoCloseable {
     /** What each key was before its last change. */
     final Map<ByteString, KeyValue> superseded = new ConcurrentHashMap<>();
 
-    /** Each is told of every key that is stored or deleted. */
+    /** Each is notified of every key that is stored or deleted. */
     final List<Consumer<Event>> watchers = new CopyOnWriteArrayList<>();
 
     /** The leases, each with how long it lasts, in milliseconds. */
@@ -47,7 +47,7 @@ public final class FakeCluster implements AutoCloseable {
 
     final AtomicLong registered = new AtomicLong();
 
-    /** Sends the answers to who leads an election. */
+    /** Sends the responses to who leads an election. */
     volatile Executor leaderResponses = Runnable::run;
 
     /** Members that were added, beside those that there are, and ids that were removed. */
@@ -56,7 +56,7 @@ public final class FakeCluster implements AutoCloseable {
     /** The client addresses that a status shows in place of the true ones, by id. */
     public final Map<String, String> announced = new ConcurrentHashMap<>();
 
-    final AtomicInteger statusesTold = new AtomicInteger();
+    final AtomicInteger statusesServed = new AtomicInteger();
 
     /** The peer addresses that members were given, by id. */
     final Map<String, String> moved = new ConcurrentSkipListMap<>();
@@ -69,7 +69,7 @@ public final class FakeCluster implements AutoCloseable {
     /** The place in the queue that the last request for a lock named. */
     public volatile long placeNamed;
 
-    /** So many watches are refused, because the changes that they ask for are compacted. */
+    /** So many watches are refused, because the changes that they request are compacted. */
     public final AtomicInteger watchesRefused = new AtomicInteger();
 
     /** What is in the only file of each snapshot; if it is empty, there is no file. */
@@ -141,13 +141,13 @@ public final class FakeCluster implements AutoCloseable {
         return granted.get();
     }
 
-    /** From here on an answer to who leads an election is sent when this executor sends it. */
+    /** From here on a response to who leads an election is sent when this executor sends it. */
     public void sendLeadersBy(Executor sender) {
         leaderResponses = sender;
     }
 
-    public int statusesTold() {
-        return statusesTold.get();
+    public int statusesServed() {
+        return statusesServed.get();
     }
 
     /** How many watches are open. */
@@ -169,14 +169,15 @@ public final class FakeCluster implements AutoCloseable {
                         .setVersion(before == null ? 1 : before.getVersion() + 1)
                         .build();
         map.put(key, stored);
-        tell(Event.Type.PUT, stored);
+        notifyWatchers(Event.Type.PUT, stored);
     }
 
     /** Deletes a key, if there is one, as the change of the next revision. */
     synchronized boolean delete(ByteString key) {
         if (map.remove(key) == null) return false;
         long next = revision.incrementAndGet();
-        tell(Event.Type.DELETE, KeyValue.newBuilder().setKey(key).setModRevision(next).build());
+        notifyWatchers(
+                Event.Type.DELETE, KeyValue.newBuilder().setKey(key).setModRevision(next).build());
         return true;
     }
 
@@ -190,7 +191,7 @@ public final class FakeCluster implements AutoCloseable {
         return keys.stream().filter(this::delete).count();
     }
 
-    private void tell(Event.Type type, KeyValue kv) {
+    private void notifyWatchers(Event.Type type, KeyValue kv) {
         Event event = Event.newBuilder().setType(type).setKv(kv).build();
         watchers.forEach(watcher -> watcher.accept(event));
     }

@@ -35,7 +35,7 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     @Override
-    public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         long lag = member.leads() ? 0 : cluster.followersLag;
         var response =
                 StatusResponse.newBuilder()
@@ -66,9 +66,9 @@ final class FakeClusterService extends ClusterGrpc.ClusterImplBase {
                         response.addMembers(
                                 described(added, standing).setPeerAddress("10.0.0.4:7201")));
         response.addAllRemovedIds(cluster.removed);
-        cluster.statusesTold.incrementAndGet();
-        answer.onNext(response.build());
-        answer.onCompleted();
+        cluster.statusesServed.incrementAndGet();
+        observer.onNext(response.build());
+        observer.onCompleted();
     }
 
     private static Member.Builder described(String id, Standing standing) {

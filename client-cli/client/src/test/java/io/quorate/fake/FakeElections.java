@@ -22,12 +22,12 @@ final class FakeElections extends ElectionsGrpc.ElectionsImplBase {
     }
 
     @Override
-    public void leader(LeaderRequest request, StreamObserver<LeaderResponse> answer) {
+    public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         LeaderResponse response = response(request);
         cluster.leaderResponses.execute(
                 () -> {
-                    answer.onNext(response);
-                    answer.onCompleted();
+                    observer.onNext(response);
+                    observer.onCompleted();
                 });
     }
 

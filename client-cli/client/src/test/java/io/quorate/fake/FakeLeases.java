@@ -16,7 +16,7 @@ import io.quorate.v1.TimeToLiveRequest;
 
 import java.util.List;
 
-/** Leases of a {@link FakeMember}, for which time stands still. */
+/** Leases of a {@link FakeMember}, which never expire. */
 final class FakeLeases extends LeasesGrpc.LeasesImplBase {
 
     private final FakeMember member;

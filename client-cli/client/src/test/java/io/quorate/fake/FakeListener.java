@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tells a member of the connections that it accepts, so that it can reset them. */
+/** Notifies a member of the connections that it accepts, so that it can reset them. */
 final class FakeListener extends NioServerSocketChannel {
 
     private final Consumer<Channel> accepted;

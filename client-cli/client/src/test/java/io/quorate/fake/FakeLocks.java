@@ -8,7 +8,7 @@ import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 
-/** Locks of a {@link FakeMember}: all are free whenever they are asked for, or none is. */
+/** Locks of a {@link FakeMember}: all are free whenever they are requested, or none is. */
 final class FakeLocks extends LocksGrpc.LocksImplBase {
 
     private final FakeMember member;

@@ -53,7 +53,7 @@ public final class FakeMember {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Queue<Channel> connections = new ConcurrentLinkedQueue<>();
     private final Queue<Behaviour> script = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger accepted = new AtomicInteger();
     private final AtomicBoolean liesOnce = new AtomicBoolean();
     private volatile String liesOf = "";
@@ -148,8 +148,8 @@ public final class FakeMember {
         return "127.0.0.1:" + port;
     }
 
-    /** The next requests each meet one of these; those after them are served. */
-    public void meet(Behaviour... behaviours) {
+    /** The next requests each get one of these behaviours; those after them are served. */
+    public void script(Behaviour... behaviours) {
         script.addAll(List.of(behaviours));
     }
 
@@ -173,18 +173,18 @@ public final class FakeMember {
         clusterId = otherCluster;
     }
 
-    /** The others tell clients that it is here, and not where it is. */
+    /** The others give clients this address for it, in place of the real one. */
     public void advertise(String address) {
         advertised = Optional.of(address);
     }
 
-    /** The next linearizable get of such a key that can is answered with what it was before. */
+    /** The next linearizable get of such a key returns its previous value, if it has one. */
     public void lieOnce(String partOfKey) {
         liesOf = partOfKey;
         liesOnce.set(true);
     }
 
-    /** Whether the lie is told. */
+    /** Whether it has returned that stale value. */
     public boolean hasLied() {
         return !liesOnce.get();
     }
@@ -195,8 +195,8 @@ public final class FakeMember {
     }
 
     /** How many requests it has had. */
-    public int asked() {
-        return asked.get();
+    public int requests() {
+        return requests.get();
     }
 
     /** What the last get, put or delete said beside its own content. */
@@ -242,7 +242,7 @@ public final class FakeMember {
                 0);
     }
 
-    /** What a request does to the map, and its answer. */
+    /** What a request does to the map, and its response. */
     interface Effect<R> {
 
         R take();
@@ -250,7 +250,7 @@ public final class FakeMember {
 
     /** Serves a request, or does what the script says instead. */
     <R> void serve(boolean write, StreamObserver<R> response, Effect<R> effect) {
-        asked.incrementAndGet();
+        requests.incrementAndGet();
         switch (Objects.requireNonNullElseGet(script.poll(), Behaviour.Serve::new)) {
             case Behaviour.Serve() -> {
                 if (write && !leads()) {
@@ -298,11 +298,11 @@ public final class FakeMember {
         }
 
         @Override
-        public void get(GetRequest request, StreamObserver<GetResponse> answer) {
+        public void get(GetRequest request, StreamObserver<GetResponse> observer) {
             lastContext = request.getContext();
             serve(
                     false,
-                    answer,
+                    observer,
                     () -> {
                         ConsistencyLevel level = request.getContext().getLevel();
                         var response = GetResponse.newBuilder().setHeader(header(level));

@@ -14,7 +14,7 @@ import io.quorate.v1.PipelineResult;
 
 import java.util.function.Function;
 
-/** A stream of batches before a fake member: each operation meets what a request would. */
+/** A stream of batches before a fake member: each operation is treated as a request. */
 final class FakePipeline implements StreamObserver<PipelineRequest> {
 
     private final KvGrpc.KvImplBase kv;
@@ -65,7 +65,7 @@ final class FakePipeline implements StreamObserver<PipelineRequest> {
         responses.onNext(PipelineResponse.newBuilder().addResults(result).build());
     }
 
-    /** Of a failure that is no member's word the stream ends without a result. */
+    /** A failure that is not a refusal ends the stream without a result. */
     private void fail(Throwable why) {
         var status = StatusProto.fromThrowable(why);
         isOver = true;

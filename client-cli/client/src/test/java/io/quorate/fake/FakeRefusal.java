@@ -23,7 +23,7 @@ final class FakeRefusal {
     }
 
     /**
-     * @param receipt of the member that refuses; told if the operation was done
+     * @param receipt of the member that refuses; sent if the operation was done
      */
     static StatusException of(
             ResponseHeader receipt,

@@ -52,7 +52,7 @@ public final class RequestRecorder implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    /** What it was asked since it was asked for this last: method and message, in no order. */
+    /** The requests since the last call of this method: method and message, in no order. */
     public List<String> notes() {
         List<String> taken = new ArrayList<>();
         for (String note; (note = notes.poll()) != null; ) taken.add(note);
@@ -103,7 +103,7 @@ public final class RequestRecorder implements AutoCloseable {
         };
     }
 
-    /** What a member makes of it: of a write it does not look at the level. */
+    /** The request as a member reads it: it ignores the level of a write. */
     private static byte[] read(String method, byte[] message) {
         try {
             return switch (method) {

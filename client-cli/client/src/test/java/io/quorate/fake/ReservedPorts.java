@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Ports of loopback that the system gives to nobody else while this process runs. Otherwise a test
- * in another process could get the port of a killed member, and answer in its place.
+ * in another process could get the port of a killed member, and respond in its place.
  *
  * <p>A socket that is bound but does not listen keeps each port. A member can listen beside it, and
  * while none does, the system refuses connections.

@@ -80,11 +80,11 @@ final class SnapshotCommandTest {
     @Test
     void aSnapshotThatIsNotReleasedIsSavedAllTheSame() {
         cluster.depose();
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.INVALID));
         KvctlRun saved = save();
         assertEquals(0, saved.code(), saved.err());
         assertTrue(Files.exists(file()));
-        assertEquals(1, cluster.member(1).asked());
+        assertEquals(1, cluster.member(1).requests());
     }
 
     @Test
@@ -113,7 +113,7 @@ final class SnapshotCommandTest {
                         + nowhere
                         + " cannot be created: there is no such directory; nothing was saved.\n",
                 failed.err());
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 
     /** Nothing can be renamed to it, so kvctl would find out after it has read the snapshot. */
@@ -123,7 +123,7 @@ final class SnapshotCommandTest {
         KvctlRun refused = save();
         assertEquals(1, refused.code());
         assertTrue(refused.err().contains("exists already"), refused.err());
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 
     /** A file does not say what was acknowledged after it was saved. */

@@ -57,9 +57,9 @@ final class ContextFileTest {
     }
 
     private void assertWrites(FakeCluster cluster, String keyspace, String line) {
-        int before = cluster.member(1).asked();
+        int before = cluster.member(1).requests();
         assertEquals("", kvctl(line).err());
-        assertEquals(before + 1, cluster.member(1).asked(), line);
+        assertEquals(before + 1, cluster.member(1).requests(), line);
         assertEquals(keyspace, cluster.member(1).lastContext().getKeyspace(), line);
     }
 

@@ -24,7 +24,7 @@ final class BenchCommandTest {
 
     /** The first request is a read, which shows the kind of the keyspace. */
     private KvctlRun bench(String verb, int keys, Behaviour firstPut) {
-        cluster.member(1).meet(new Behaviour.Serve(), firstPut);
+        cluster.member(1).script(new Behaviour.Serve(), firstPut);
         return KvctlRun.at(cluster.member(1), "bench", verb, "--keys", Integer.toString(keys));
     }
 

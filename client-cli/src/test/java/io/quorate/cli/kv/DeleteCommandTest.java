@@ -22,8 +22,8 @@ final class DeleteCommandTest {
             KvctlRun.at(
                     member, "bench", "load", "--pipeline", "--keys", "5001", "--value-size", "0");
             var serve = new Behaviour.Serve();
-            member.meet(Behaviour.refuse(ErrorReason.TOO_LARGE), serve, serve);
-            member.meet(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
+            member.script(Behaviour.refuse(ErrorReason.TOO_LARGE), serve, serve);
+            member.script(Behaviour.refuse(ErrorReason.KEYSPACE_NOT_FOUND));
             KvctlRun ran = KvctlRun.at(member, "delete", "--prefix", "bench");
             assertEquals(ExitCode.OUTCOME_UNKNOWN, ran.code(), ran.err());
             assertTrue(ran.err().contains("5000 keys are deleted"), ran.err());

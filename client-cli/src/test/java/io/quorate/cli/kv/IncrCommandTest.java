@@ -20,7 +20,7 @@ final class IncrCommandTest {
             String lease = Long.toString(Limits.OWN_LEASE_MIN);
             assertEquals(0, KvctlRun.at(member, "lease", "grant", "--id", lease, "1h").code());
             KvctlRun.at(member, "put", "--lease", lease, "k", "5");
-            member.meet(new Behaviour.Serve(), Behaviour.loseTrack());
+            member.script(new Behaviour.Serve(), Behaviour.loseTrack());
             KvctlRun ran = KvctlRun.at(member, "incr", "k");
             assertEquals("6\n", ran.out(), ran.err());
         }

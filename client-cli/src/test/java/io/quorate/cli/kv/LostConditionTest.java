@@ -22,7 +22,7 @@ final class LostConditionTest {
         try (var cluster = new FakeCluster(1)) {
             var lost =
                     new Behaviour.Refuse(ErrorReason.ANSWER_NOT_KEPT, OperationOutcome.DONE, "", 0);
-            cluster.member(1).meet(lost);
+            cluster.member(1).script(lost);
             KvctlRun ran = KvctlRun.at(cluster.member(1), words.split("\\|", -1));
             assertEquals(ExitCode.OUTCOME_UNKNOWN, ran.code(), ran.err());
             assertTrue(ran.err().contains("whether the condition held"), ran.err());

@@ -200,7 +200,7 @@ final class SessionCommandTest {
         kvctl(0, "put", "--session", file, "k", "v");
         String before = Files.readString(Path.of(file));
         cluster.member(1)
-                .meet(
+                .script(
                         new Behaviour.Refuse(
                                 ErrorReason.FOREIGN_TOKEN, OperationOutcome.NOT_DONE, "", 0));
         KvctlRun failed = kvctl(1, "get", "--session", file, "k");
@@ -260,7 +260,7 @@ final class SessionCommandTest {
 
     @Test
     void anUnknownOutcomeIsReportedEvenIfTheSessionCannotBeSaved() {
-        cluster.member(1).meet(new Behaviour.ServeAndCut());
+        cluster.member(1).script(new Behaviour.ServeAndCut());
         KvctlRun unknown = putAfter(() -> assertTrue(new File(file).mkdir()));
         assertEquals(4, unknown.code(), unknown.err());
     }

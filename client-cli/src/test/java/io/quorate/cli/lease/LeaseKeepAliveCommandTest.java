@@ -22,7 +22,7 @@ final class LeaseKeepAliveCommandTest {
         try (var cluster = new FakeCluster(1)) {
             String endpoints = cluster.member(1).address();
             KvctlRun.kvctl("lease", "grant", "--endpoints", endpoints, "--id", "7", "9s");
-            int granted = cluster.member(1).asked();
+            int granted = cluster.member(1).requests();
             var lines = new ArrayList<String>();
             var out =
                     new OutputStream() {
@@ -35,14 +35,14 @@ final class LeaseKeepAliveCommandTest {
                         public void write(byte[] bytes, int from, int length) throws IOException {
                             lines.add(new String(bytes, from, length, StandardCharsets.UTF_8));
                             if (lines.size() == 2) throw new IOException("that is enough");
-                            cluster.member(1).meet(Behaviour.refuse(ErrorReason.INVALID));
+                            cluster.member(1).script(Behaviour.refuse(ErrorReason.INVALID));
                         }
                     };
             KvctlRun kept =
                     KvctlRun.into(out, "lease", "keep-alive", "--endpoints", endpoints, "7");
             String line = "lease 7, 9 s of 9 s left\n";
             assertEquals(List.of(line, line), lines, kept.err());
-            assertEquals(granted + 3, cluster.member(1).asked(), "the second renewal failed");
+            assertEquals(granted + 3, cluster.member(1).requests(), "the second renewal failed");
         }
     }
 }

@@ -152,7 +152,7 @@ final class MemberCommandTest {
 
     @Test
     void aRefusalSaysWhyAndWhatToDo() {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.WOULD_LOSE_QUORUM));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.WOULD_LOSE_QUORUM));
         KvctlRun refused = kvctl("member", "remove", "n2");
         assertEquals(1, refused.code());
         assertEquals(
@@ -160,22 +160,22 @@ final class MemberCommandTest {
                         + " WOULD_LOSE_QUORUM); nothing was changed. First restart the members"
                         + " that are down, and let them catch up.\n",
                 refused.err());
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.UNFIT_CHANGE));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.UNFIT_CHANGE));
         assertEquals(1, kvctl("member", "promote", "n2").code());
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.NOT_HANDED_OVER));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.NOT_HANDED_OVER));
         assertEquals(1, kvctl("transfer-leader").code());
     }
 
     @Test
     void aChangeThatWaitsForAnEarlierOneIsTriedAgain() {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.CHANGE_IN_PROGRESS));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.CHANGE_IN_PROGRESS));
         assertEquals(0, kvctl("member", "remove", "n2").code());
     }
 
     @Test
     void anUnknownOutcomeIsExitCode4AndIsNotTriedAgain() {
         cluster.member(1)
-                .meet(
+                .script(
                         new Behaviour.Refuse(
                                 ErrorReason.OUTCOME_UNKNOWN, OperationOutcome.UNKNOWN, "", 0));
         KvctlRun unknown = kvctl("member", "remove", "n2");
@@ -195,7 +195,7 @@ final class MemberCommandTest {
             assertEquals(2, kvctl("member", "replace", "n2", bad).code(), bad);
             assertEquals(2, kvctl("member", "update", bad).code(), bad);
         }
-        assertEquals(0, cluster.member(1).asked(), "nothing was sent");
+        assertEquals(0, cluster.member(1).requests(), "nothing was sent");
         assertEquals(2, kvctl("member").code());
         assertEquals(2, kvctl("member", "remove").code());
         assertEquals(2, kvctl("member", "add", "n4=a:1", "n4=b:1").code());

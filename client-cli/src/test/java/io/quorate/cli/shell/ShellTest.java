@@ -280,6 +280,6 @@ final class ShellTest {
         KvctlRun ran = interrupted("", "put b 2\n", "shell");
         assertEquals(130, ran.code(), ran.err());
         assertEquals("kvctl shell: interrupted; no line was run.\n", ran.err());
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 }

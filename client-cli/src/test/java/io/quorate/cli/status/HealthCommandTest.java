@@ -47,7 +47,7 @@ final class HealthCommandTest {
 
     @Test
     void aLeaderThatServesNoReadIsNotBelieved() {
-        cluster.member(1).meet(Behaviour.refuse(ErrorReason.UNSUPPORTED));
+        cluster.member(1).script(Behaviour.refuse(ErrorReason.UNSUPPORTED));
         assertTrue(kvctl(3, "health").startsWith("unavailable: "));
     }
 

@@ -26,7 +26,7 @@ final class OperationExecutorTest {
     }
 
     private Outcome put(Behaviour behaviour) {
-        cluster.member(1).meet(behaviour);
+        cluster.member(1).script(behaviour);
         try (var client = KvClient.of(cluster.member(1).address())) {
             return new OperationExecutor("verify/", 1)
                     .execute(client, new Invocation.Put("r/0", "a"));

@@ -68,10 +68,10 @@ final class QuorumWorkloadRunTest {
     @Test
     void theLastComparisonAsksEachMemberItself() {
         assertEquals("n1", patient(second.client()).put(KEY, KEY).header().node());
-        int asked = cluster.member(2).asked();
+        int asked = cluster.member(2).requests();
 
         assertEquals(new Verdict.Holds(1), QuorumWorkloadRun.agreement(members));
-        assertTrue(cluster.member(2).asked() > asked);
+        assertTrue(cluster.member(2).requests() > asked);
     }
 
     @Test

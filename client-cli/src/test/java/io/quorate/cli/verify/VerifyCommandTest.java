@@ -197,7 +197,7 @@ final class VerifyCommandTest {
         Files.write(file, new byte[] {(byte) 0xFF, (byte) 0xFE});
         assertUsage("is not a history", "--check", file.toString());
         assertFalse(Files.exists(Path.of("x")));
-        assertEquals(0, cluster.member(1).asked());
+        assertEquals(0, cluster.member(1).requests());
     }
 
     private void assertUsage(String expected, String... args) {

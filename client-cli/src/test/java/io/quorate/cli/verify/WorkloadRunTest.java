@@ -51,10 +51,10 @@ final class WorkloadRunTest {
     @Test
     void aRunAsksThreeTimesForItsLease() throws InterruptedException {
         Behaviour lost = Behaviour.loseTrack();
-        cluster.member(1).meet(lost, lost);
+        cluster.member(1).script(lost, lost);
         run().run();
         assertEquals(1, cluster.granted());
-        cluster.member(1).meet(lost, lost, lost);
+        cluster.member(1).script(lost, lost, lost);
         assertThrows(OutcomeUnknownException.class, run()::run);
     }
 

@@ -79,14 +79,14 @@ final class WorkloadTest {
     void aRepeatedWriteThatIsDoneTwiceIsFound() {
         bursts.createExactlyOnce();
         assertEquals(List.of(), broken(recording.history()));
-        cluster.member(1).meet(new Behaviour.ServeAndCut());
+        cluster.member(1).script(new Behaviour.ServeAndCut());
         bursts.createExactlyOnce();
         assertEquals(List.of("linearizability", "order of revisions"), broken(recording.history()));
     }
 
     @Test
     void aPipelineThatBreaksRaisesNoAlarm() {
-        cluster.member(1).meet(new Behaviour.FailPlainly(Status.UNAVAILABLE));
+        cluster.member(1).script(new Behaviour.FailPlainly(Status.UNAVAILABLE));
         bursts.pipeline();
         bursts.pipeline();
         assertTrue(recording.history().operations().getFirst().isUnknown());
@@ -98,7 +98,7 @@ final class WorkloadTest {
     void theLastReadsAskEachMemberAndNameThoseThatFail() throws InterruptedException {
         client.put(Bytes.utf8("earlier"), Bytes.EMPTY);
         try (var emptied = new FakeCluster(2)) {
-            emptied.member(2).meet(Behaviour.refuse(ErrorReason.INVALID));
+            emptied.member(2).script(Behaviour.refuse(ErrorReason.INVALID));
             var run = new WorkloadRun(client, settings(emptied.addresses(), 0));
             assertEquals(List.of("order of revisions"), broken(run.run()));
             assertTrue(run.unread().contains(emptied.member(2).address()));

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Waits for members, and shows their logs if it was in vain. */
+/** Waits for members, and shows their logs if the wait fails. */
 final class MemberWaiter {
 
     /** Far more than a start takes, even on a busy machine. */
@@ -23,21 +23,21 @@ final class MemberWaiter {
 
     private MemberWaiter() {}
 
-    /** Waits until each of these members answers on a page that all is well. */
+    /** Waits until each of these members reports on a page that all is well. */
     static void awaitPage(String path, List<Node> nodes) {
         var all = Optional.of(nodes);
         await(path, nodes, () -> all.filter(its -> its.stream().allMatch(n -> hasPage(n, path))));
     }
 
     /**
-     * Waits for an answer while these members live.
+     * Waits for a response while these members live.
      *
      * @param wanted the name of what is waited for
      */
-    static <T> T await(String wanted, List<Node> nodes, Supplier<Optional<T>> ask) {
+    static <T> T await(String wanted, List<Node> nodes, Supplier<Optional<T>> request) {
         long end = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
-            Optional<T> response = ask.get();
+            Optional<T> response = request.get();
             if (response.isPresent()) return response.get();
             if (!nodes.stream().allMatch(Node::isAlive)) throw failure("a member has ended", nodes);
             if (System.nanoTime() - end > 0) throw failure("no " + wanted + " in time", nodes);

@@ -38,7 +38,7 @@ abstract class Node implements AutoCloseable {
     /** SIGKILL. Returns when it has ended; does nothing if it does not run. */
     abstract void kill();
 
-    /** SIGSTOP: it stands still, and its connections stay open. */
+    /** SIGSTOP: it is paused, and its connections stay open. */
     final void pause() {
         signal("STOP");
     }

@@ -76,19 +76,21 @@ public final class QuorateCluster implements AutoCloseable {
         return client.with(client.options());
     }
 
-    /** The number of the member that leads. Waits for an election if one is under way. */
+    /** The number of the member that leads. Waits for an election if one is in progress. */
     public int leader() {
         List<Node> running = running();
         if (!isMajority(running)) throw new IllegalStateException("most members do not run");
         return MemberWaiter.await("leader", running, () -> leading(running));
     }
 
-    /** A leader that was paused may not have heard of the next one yet, whose term is later. */
+    /** A leader that was paused may not know of the next one yet, whose term is later. */
     private Optional<Integer> leading(List<Node> running) {
         return running.stream()
                 .map(node -> client.statusAsync(node.clientAddress()))
                 .flatMap(
-                        asked -> asked.handle((status, failed) -> Stream.ofNullable(status)).join())
+                        request ->
+                                request.handle((status, failed) -> Stream.ofNullable(status))
+                                        .join())
                 .filter(status -> status.role() == Role.LEADER)
                 .max(Comparator.comparingLong(status -> status.header().term()))
                 .map(leader -> endpoints().indexOf(leader.address()) + 1);
@@ -98,7 +100,7 @@ public final class QuorateCluster implements AutoCloseable {
         return some.size() > nodes.size() / 2;
     }
 
-    /** The members that can answer: neither dead nor paused. */
+    /** The members that can respond: neither dead nor paused. */
     private List<Node> running() {
         return nodes.stream().filter(node -> node.isAlive() && !paused.contains(node)).toList();
     }
@@ -110,7 +112,7 @@ public final class QuorateCluster implements AutoCloseable {
         paused.remove(node);
     }
 
-    /** Freezes a member. Its connections stay open, but it answers nothing. */
+    /** Freezes a member. Its connections stay open, but it responds to nothing. */
     public void pause(int number) {
         Node node = node(number);
         if (!node.isAlive()) throw new IllegalStateException(node.id() + " does not run");
@@ -126,7 +128,7 @@ public final class QuorateCluster implements AutoCloseable {
 
     /**
      * Starts a member again, with the data that it had. Kills it first if it runs. Then waits for
-     * all members that run: until they are ready or, if they are no majority, until they answer.
+     * all members that run: until they are ready or, if they are no majority, until they respond.
      */
     public void restart(int number) {
         kill(number);

@@ -6,7 +6,8 @@ import java.util.List;
  * One read or write of a key. Operations that were surely not done are left out.
  *
  * @param session 0 outside of sessions. The operations of one session never overlap
- * @param replicas how many replicas answered a read or stored a write; 0 if its outcome is unknown
+ * @param replicas how many replicas responded to a read or stored a write; 0 if its outcome is
+ *     unknown
  * @param value of a put, which no other put has; otherwise empty
  * @param seen the values that a read showed, or that a write replaces
  */

@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
  */
 public final class CausalCheck {
 
-    /** More anomalies of one promise tell nothing new. */
+    /** More anomalies of one promise add nothing. */
     private static final int ANOMALIES_MAX = 100;
 
     private record Pair(int reader, int writer) {}
 
     private final int copies;
-    private final Map<Pair, Long> heardNanos = new HashMap<>();
+    private final Map<Pair, Long> observedNanos = new HashMap<>();
     private final Map<Promise, Verdict> verdicts = new EnumMap<>(Promise.class);
 
     private CausalCheck(int copies) {
@@ -59,13 +59,13 @@ public final class CausalCheck {
         for (String value : read.seen()) {
             Optional<Access> put = key.source(value, read);
             if (put.isEmpty()) wrong = Optional.of("no put has stored " + value);
-            else if (read.session() != 0 && put.get().session() != 0) hear(read, put.get());
+            else if (read.session() != 0 && put.get().session() != 0) observe(read, put.get());
         }
         note(Promise.EXACT_SIBLINGS, read, wrong);
     }
 
-    private void hear(Access read, Access put) {
-        heardNanos.merge(new Pair(read.session(), put.session()), put.begunNanos(), Math::max);
+    private void observe(Access read, Access put) {
+        observedNanos.merge(new Pair(read.session(), put.session()), put.begunNanos(), Math::max);
     }
 
     private void knowledge(Access read, Lineage key) {
@@ -73,12 +73,12 @@ public final class CausalCheck {
         Map<Promise, Optional<String>> found = new EnumMap<>(Promise.class);
         for (Access other : key.accesses()) {
             if (!other.isDoneBefore(read.begunNanos())) continue;
-            long heard =
-                    heardNanos.getOrDefault(
+            long observed =
+                    observedNanos.getOrDefault(
                             new Pair(read.session(), other.session()), Long.MIN_VALUE);
             boolean knows = isKnown.test(other);
             for (Promise promise : verdicts.keySet()) {
-                if (!promise.binds(read, other, copies, heard)) continue;
+                if (!promise.binds(read, other, copies, observed)) continue;
                 if (knows) found.putIfAbsent(promise, Optional.empty());
                 else found.put(promise, Optional.of("it has missed " + other));
             }

@@ -53,18 +53,18 @@ final class Lineage {
         return gone;
     }
 
-    /** Tells of an earlier operation whether a read agrees with knowing it. */
+    /** Tests whether a read is consistent with having seen an earlier operation. */
     Predicate<Access> knownTo(Access read) {
-        BitSet shown = live(read);
+        BitSet returned = live(read);
         BitSet explained = replaced(read);
-        explained.or(shown);
+        explained.or(returned);
         for (Access other : accesses) {
             boolean mayBeSeen = other.begunNanos() <= read.endedNanos();
             if (other.kind() == Access.Kind.DELETE && mayBeSeen) explained.or(replaced(other));
         }
         return earlier ->
                 live(earlier).stream().allMatch(explained::get)
-                        && !replaced(earlier).intersects(shown);
+                        && !replaced(earlier).intersects(returned);
     }
 
     private BitSet setOf(List<String> values) {

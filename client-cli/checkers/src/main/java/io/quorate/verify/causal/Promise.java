@@ -25,10 +25,10 @@ public enum Promise {
     /**
      * Whether a read has to know an operation on its key that was done before it began.
      *
-     * @param heardNanos when the last put began that the reader's session has seen of the other
+     * @param observedNanos when the last put began that the reader's session has seen of the other
      *     operation's session
      */
-    boolean binds(Access read, Access other, int copies, long heardNanos) {
+    boolean binds(Access read, Access other, int copies, long observedNanos) {
 
         boolean isOwn = read.session() != 0 && other.session() == read.session();
         return switch (this) {
@@ -40,8 +40,9 @@ public enum Promise {
                             && read.replicas() >= other.replicas();
             case READ_YOUR_WRITES -> isOwn && !other.isRead();
             case MONOTONIC_READS -> isOwn && other.isRead();
-            case MONOTONIC_WRITES -> !isOwn && !other.isRead() && other.isDoneBefore(heardNanos);
-            case WRITES_FOLLOW_READS -> !isOwn && other.isRead() && other.isDoneBefore(heardNanos);
+            case MONOTONIC_WRITES -> !isOwn && !other.isRead() && other.isDoneBefore(observedNanos);
+            case WRITES_FOLLOW_READS ->
+                    !isOwn && other.isRead() && other.isDoneBefore(observedNanos);
         };
     }
 

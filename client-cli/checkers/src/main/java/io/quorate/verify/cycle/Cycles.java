@@ -37,7 +37,7 @@ final class Cycles {
 
     private final Graph graph;
     private final Set<Integer> covered = new HashSet<>();
-    private final Map<String, Integer> told = new TreeMap<>();
+    private final Map<String, Integer> reported = new TreeMap<>();
     private final List<Anomaly> anomalies = new ArrayList<>();
 
     private Cycles(Graph graph) {
@@ -83,13 +83,13 @@ final class Cycles {
      */
     private void each(Set<Kind> kinds, Kind first, Set<Kind> back, String name) {
         for (List<Integer> component : Components.of(graph, kinds)) {
-            if (told.getOrDefault(name, 0) == OF_A_KIND_MAX) return;
+            if (reported.getOrDefault(name, 0) == OF_A_KIND_MAX) return;
             Set<Integer> members = new HashSet<>(component);
             if (members.stream().anyMatch(covered::contains)) continue;
             cycle(members, first, back)
                     .ifPresent(
                             cycle -> {
-                                told.merge(name, 1, Integer::sum);
+                                reported.merge(name, 1, Integer::sum);
                                 for (Dependency each : cycle) covered.add(each.from());
                                 anomalies.add(explain(name, cycle));
                             });
@@ -125,19 +125,20 @@ final class Cycles {
                 boolean isNew = next.to() != from && !reachedBy.containsKey(next.to());
                 if (!isNew || !members.contains(next.to())) continue;
                 reachedBy.put(next.to(), next);
-                if (next.to() == to) return Optional.of(way(from, to, reachedBy));
+                if (next.to() == to) return Optional.of(backtrack(from, to, reachedBy));
                 queue.add(next.to());
             }
         }
         return Optional.empty();
     }
 
-    private static List<Dependency> way(int from, int to, Map<Integer, Dependency> reachedBy) {
-        List<Dependency> way = new ArrayList<>();
-        for (int at = to; at != from; at = way.getFirst().from()) {
-            way.addFirst(reachedBy.get(at));
+    private static List<Dependency> backtrack(
+            int from, int to, Map<Integer, Dependency> reachedBy) {
+        List<Dependency> path = new ArrayList<>();
+        for (int at = to; at != from; at = path.getFirst().from()) {
+            path.addFirst(reachedBy.get(at));
         }
-        return way;
+        return path;
     }
 
     private Anomaly explain(String name, List<Dependency> cycle) {

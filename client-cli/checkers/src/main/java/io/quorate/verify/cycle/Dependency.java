@@ -17,7 +17,7 @@ record Dependency(int from, int to, Kind kind, String why) {
         WRITE_READ,
         /** The first read the version before the one that the second wrote. */
         READ_WRITE,
-        /** The first was answered before the second began. */
+        /** The first completed before the second began. */
         REAL_TIME
     }
 }

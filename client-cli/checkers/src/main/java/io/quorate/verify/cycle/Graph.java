@@ -94,9 +94,9 @@ final class Graph {
         int next = 0;
         for (int i = 0; i < size(); i++) {
             while (next < byEnd.size() && operation(byEnd.get(next)).precedes(operation(i))) {
-                int answered = byEnd.get(next++);
-                frontier.removeIf(earlier -> operation(earlier).precedes(operation(answered)));
-                frontier.add(answered);
+                int completed = byEnd.get(next++);
+                frontier.removeIf(earlier -> operation(earlier).precedes(operation(completed)));
+                frontier.add(completed);
             }
             for (int earlier : frontier) {
                 add(earlier, i, Kind.REAL_TIME, "was answered before the next began");

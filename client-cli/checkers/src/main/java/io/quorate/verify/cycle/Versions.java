@@ -188,7 +188,7 @@ final class Versions {
         }
     }
 
-    /** Reports the first read that began after an append was answered, and does not show it. */
+    /** Reports the first read that began after an append completed, and does not show it. */
     private void lostAppends() {
         List<Transaction> byEnd =
                 transactions.stream()
@@ -216,7 +216,7 @@ final class Versions {
     }
 
     /**
-     * An element that one read has shown is not searched for again: other checks compare the
+     * An element that one read has returned is not searched for again: other checks compare the
      * orders.
      */
     private void checkDue(
@@ -236,7 +236,7 @@ final class Versions {
         mustShow.clear();
     }
 
-    /** The order of a list's elements, as far as a read has shown it. */
+    /** The order of a list's elements, as far as a read has returned it. */
     Map<String, List<String>> orders() {
         return orders;
     }

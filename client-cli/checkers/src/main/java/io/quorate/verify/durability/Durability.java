@@ -77,7 +77,7 @@ public final class Durability {
                 (key, last) -> compare(replica, Optional.ofNullable(held.get(key)), last));
     }
 
-    /** Checks that a client stored this pair, and was not told that the write failed. */
+    /** Checks that a client stored this pair, and got no failure for the write. */
     private void origin(String replica, Response.Pair pair) {
         List<Operation> all = writers.getOrDefault(pair.key(), List.of());
         List<Operation> storers =

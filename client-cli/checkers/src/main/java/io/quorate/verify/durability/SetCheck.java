@@ -27,7 +27,7 @@ public final class SetCheck {
     private record Element(String set, String name) {}
 
     private record Read(
-            Operation operation, String set, String start, String end, List<String> shown) {
+            Operation operation, String set, String start, String end, List<String> returned) {
 
         boolean covers(Element element) {
             return element.set().equals(set)
@@ -74,14 +74,14 @@ public final class SetCheck {
 
     private static Verdict check(Map<Element, Operation> adds, List<Read> reads) {
         List<Anomaly> anomalies = new ArrayList<>();
-        List<Set<String>> shown = new ArrayList<>();
+        List<Set<String>> returned = new ArrayList<>();
         for (Read read : reads) {
-            Set<String> once = new HashSet<>(read.shown());
-            shown.add(once);
-            if (once.size() < read.shown().size()) {
+            Set<String> once = new HashSet<>(read.returned());
+            returned.add(once);
+            if (once.size() < read.returned().size()) {
                 String twice =
                         once.stream()
-                                .filter(name -> Collections.frequency(read.shown(), name) > 1)
+                                .filter(name -> Collections.frequency(read.returned(), name) > 1)
                                 .sorted()
                                 .toList()
                                 .toString();
@@ -89,7 +89,7 @@ public final class SetCheck {
                         new Anomaly(
                                 "duplicated", "shown twice: " + twice, List.of(read.operation())));
             }
-            for (String name : read.shown()) {
+            for (String name : read.returned()) {
                 Operation add = adds.get(new Element(read.set(), name));
                 if (add != null && !add.isFail()) continue;
                 anomalies.add(
@@ -99,7 +99,7 @@ public final class SetCheck {
                                 List.of(read.operation())));
             }
         }
-        adds.forEach((element, add) -> missed(element, add, reads, shown, anomalies));
+        adds.forEach((element, add) -> missed(element, add, reads, returned, anomalies));
         return Verdict.of(adds.size(), anomalies);
     }
 
@@ -107,21 +107,21 @@ public final class SetCheck {
             Element element,
             Operation add,
             List<Read> reads,
-            List<Set<String>> shown,
+            List<Set<String>> returned,
             List<Anomaly> anomalies) {
         if (!add.isOk()) return;
         List<Operation> missing = new ArrayList<>();
-        boolean isShownInTheEnd = false;
+        boolean isInLastRead = false;
         for (int i = 0; i < reads.size(); i++) {
             Read read = reads.get(i);
             if (!read.covers(element) || !add.precedes(read.operation())) continue;
-            isShownInTheEnd = shown.get(i).contains(element.name());
-            if (!isShownInTheEnd) missing.add(read.operation());
+            isInLastRead = returned.get(i).contains(element.name());
+            if (!isInLastRead) missing.add(read.operation());
         }
         if (missing.isEmpty()) return;
         anomalies.add(
                 new Anomaly(
-                        isShownInTheEnd ? "stale" : "lost",
+                        isInLastRead ? "stale" : "lost",
                         element.name() + " was acknowledged and then not shown",
                         List.of(add, missing.getLast())));
     }

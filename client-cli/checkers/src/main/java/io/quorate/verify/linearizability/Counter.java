@@ -9,7 +9,7 @@ import io.quorate.verify.Response;
 import java.util.List;
 import java.util.Optional;
 
-/** A counter that starts at 0. The answer to an add may have the new sum. */
+/** A counter that starts at 0. The response to an add may have the new sum. */
 public final class Counter implements Model<Long> {
 
     @Override

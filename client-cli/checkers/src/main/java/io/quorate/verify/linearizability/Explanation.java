@@ -13,11 +13,11 @@ import java.util.Set;
  * Explains why a key is not linearizable. A prefix of a linearizable history is linearizable
  * (Herlihy and Wing 1990, section 2.3), so there is a first reply that does not fit. A binary
  * search finds it. The explanation shows this reply, the end of an order of all operations that
- * were answered before it, and the operations that were under way at the same time.
+ * completed before it, and the operations that were in flight at the same time.
  */
 final class Explanation {
 
-    /** How many of the operations under way to show. */
+    /** How many of the operations in flight to show. */
     private static final int UNDER_WAY_MAX = 20;
 
     private final String key;
@@ -78,10 +78,10 @@ final class Explanation {
         window.add(culprit);
         for (Operation operation : operations) {
             if (window.size() > UNDER_WAY_MAX) break;
-            boolean isUnderWay =
+            boolean isInFlight =
                     operation.invoked() < culprit.completed()
                             && operation.completed() > culprit.invoked();
-            if (isUnderWay) window.add(operation);
+            if (isInFlight) window.add(operation);
         }
         return new ArrayList<>(window);
     }

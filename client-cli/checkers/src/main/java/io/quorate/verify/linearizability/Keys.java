@@ -88,12 +88,12 @@ final class Keys {
                         : keys.subMap(range.start(), true, range.end(), false);
         for (Map.Entry<String, List<Operation>> key : within.entrySet()) {
             Response.Pair pair = found.get(key.getKey());
-            Response shown =
+            Response returned =
                     pair == null
                             ? new Response.Absent()
                             : new Response.Found(pair.value(), pair.modRevision());
             var get = new Invocation.Get(key.getKey(), Level.LINEARIZABLE);
-            key.getValue().add(as(operation, get, new Outcome.Ok(shown, revision)));
+            key.getValue().add(as(operation, get, new Outcome.Ok(returned, revision)));
         }
     }
 

@@ -105,7 +105,7 @@ public final class Linearizability {
      * Checks one key alone, with what ranges and transactions say about it.
      *
      * @param narrowed gives an operation, or its part for this key, a narrower span between call
-     *     and answer, if more is known about when it took effect
+     *     and response, if more is known about when it took effect
      */
     public static Verdict check(History history, String key, UnaryOperator<Operation> narrowed) {
         List<Operation> operations = Keys.split(history).getOrDefault(key, List.of());

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The sequential specification of one object: how each operation changes its state, and which
- * answers are possible there.
+ * responses are possible there.
  *
  * @param <S> the state; immutable, with equality by value
  */
@@ -18,16 +18,16 @@ public interface Model<S> {
 
     /**
      * The state after an operation whose outcome is ok or unknown. An unknown operation took effect
-     * here, with any answer.
+     * here, with any response.
      *
-     * @return empty if the operation cannot have this answer in this state
+     * @return empty if the operation cannot have this response in this state
      */
     Optional<S> step(S state, Operation operation);
 
     /** The name of a state that occurs at most once; empty if the state may occur again. */
     Optional<String> name(S state);
 
-    /** The {@link #name} of the only state in which an operation can have answered as it did. */
+    /** The {@link #name} of the only state in which an operation can have had its response. */
     Optional<String> nameNeeded(Operation operation);
 
     /**

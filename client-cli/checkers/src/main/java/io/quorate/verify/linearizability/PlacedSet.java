@@ -32,8 +32,7 @@ final class PlacedSet {
     }
 
     /**
-     * The short form. It is equal for equal sets only, because its first word tells how many
-     * follow.
+     * The short form. It is equal for equal sets only, because its first word says how many follow.
      */
     long[] words() {
         int length = Math.max(0, used - full);

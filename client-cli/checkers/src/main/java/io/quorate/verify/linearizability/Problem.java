@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The operations of a key that must be put in order.
  *
- * @param bound operations that take effect between invocation and answer; ordered by invocation
+ * @param bound operations that take effect between invocation and response; ordered by invocation
  * @param open operations that take effect at any time after their invocation, or never; ordered by
  *     invocation
  */

@@ -49,16 +49,16 @@ public final class Register implements Model<Cell> {
      */
     public static Register ofRevisions(List<Operation> operations) {
         Set<String> writtenOnce = writtenOnce(operations);
-        Map<String, Long> shown = new TreeMap<>();
+        Map<String, Long> returned = new TreeMap<>();
         for (Operation operation : operations) {
             if (operation.response().orElse(new Response.Absent())
                             instanceof Response.Found(String value, long modRevision)
                     && modRevision != 0
                     && writtenOnce.contains(value)) {
-                shown.put(value, modRevision);
+                returned.put(value, modRevision);
             }
         }
-        return new Register(true, writtenOnce, shown);
+        return new Register(true, writtenOnce, returned);
     }
 
     private static Set<String> writtenOnce(List<Operation> operations) {
@@ -115,8 +115,8 @@ public final class Register implements Model<Cell> {
 
     private Cell stored(Operation operation, String value) {
         if (!goesByRevisions) return Cell.of(value, 0);
-        long told = operation.revision();
-        return Cell.of(value, told != 0 ? told : revisions.getOrDefault(value, 0L));
+        long reported = operation.revision();
+        return Cell.of(value, reported != 0 ? reported : revisions.getOrDefault(value, 0L));
     }
 
     private static Optional<Cell> delete(Cell cell, Operation operation) {

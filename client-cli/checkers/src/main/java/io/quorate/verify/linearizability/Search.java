@@ -16,7 +16,7 @@ import java.util.Set;
  * Searches for an order of a {@link Problem}'s operations that its model allows, as Wing and Gong
  * do: it takes any operation that no other one must precede, continues with the rest, and undoes
  * the choice if that fails. The calls and returns form a linked list, from which the search removes
- * the operations that it has placed. The next operation is one whose call stands before the first
+ * the operations that it has placed. The next operation is one whose call comes before the first
  * return in the list. Lowe's addition: the search remembers each combination of placed operations
  * and state, and tries it only once.
  *

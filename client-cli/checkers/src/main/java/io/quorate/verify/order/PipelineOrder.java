@@ -21,10 +21,10 @@ public final class PipelineOrder {
 
     /** Checks a history that has only operations of pipelines. */
     public static Verdict check(History history) {
-        History answered = history.only(Operation::isOk);
+        History completed = history.only(Operation::isOk);
         Map<String, Operation> lastWrites = new TreeMap<>();
         List<Anomaly> anomalies = new ArrayList<>();
-        for (Operation operation : answered.operations()) {
+        for (Operation operation : completed.operations()) {
             String key = operation.invocation().onlyKey().orElseThrow();
             Operation before = lastWrites.get(key);
             if (before != null && operation.revision() < before.revision()) {
@@ -34,6 +34,6 @@ public final class PipelineOrder {
                 lastWrites.put(key, operation);
             }
         }
-        return Verdict.of(answered.size(), anomalies);
+        return Verdict.of(completed.size(), anomalies);
     }
 }

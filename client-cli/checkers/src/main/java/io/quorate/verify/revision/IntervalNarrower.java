@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Replaces the span between call and answer of each operation by the place of its revision: one
+ * Replaces the span between call and response of each operation by the place of its revision: one
  * after the other, writes before the reads of their revision. A write with an unknown revision has
- * no end, and begins after all operations that were answered before its call. So a search only has
- * to place those writes.
+ * no end, and begins after all operations that completed before its call. So a search only has to
+ * place those writes.
  *
  * <p>Use this only for a history whose revisions agree with real time. Then an order of the
  * narrowed operations is also an order of the original ones.
@@ -69,13 +69,15 @@ final class IntervalNarrower {
                 outcome);
     }
 
-    /** A put whose value a read has shown at a revision has succeeded. */
+    /** A put whose value a read has returned at a revision has succeeded. */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
-        boolean isShownPut =
+        boolean isObservedPut =
                 operation.isUnknown()
                         && revision >= 0
                         && operation.invocation() instanceof Invocation.Put;
-        return isShownPut ? new Outcome.Ok(new Response.Stored(), revision) : operation.outcome();
+        return isObservedPut
+                ? new Outcome.Ok(new Response.Stored(), revision)
+                : operation.outcome();
     }
 }

@@ -22,11 +22,10 @@ final class RealTime {
     }
 
     /**
-     * Visits the invocations in order, and knows the highest revision that was answered before
-     * each.
+     * Visits the invocations in order, and knows the highest revision that completed before each.
      */
     void check() {
-        List<Operation> answered =
+        List<Operation> completed =
                 history.operations().stream()
                         .filter(Operation::isOk)
                         .sorted(Comparator.comparingLong(Operation::completed))
@@ -35,8 +34,8 @@ final class RealTime {
         long floor = 0;
         Operation highest = null;
         for (Operation operation : history.operations()) {
-            while (next < answered.size() && answered.get(next).precedes(operation)) {
-                Operation before = answered.get(next++);
+            while (next < completed.size() && completed.get(next).precedes(operation)) {
+                Operation before = completed.get(next++);
                 if (before.revision() > floor) {
                     floor = before.revision();
                     highest = before;

@@ -69,7 +69,7 @@ final class Replay {
      * order of lists.
      */
     private void prepare() {
-        List<Operation> answered =
+        List<Operation> completed =
                 history.operations().stream()
                         .filter(Operation::isOk)
                         .sorted(Comparator.comparingLong(Operation::completed))
@@ -77,12 +77,12 @@ final class Replay {
         int next = 0;
         long floor = 0;
         for (Operation operation : placement.unplaced()) {
-            while (next < answered.size() && answered.get(next).precedes(operation)) {
-                floor = Math.max(floor, answered.get(next++).revision());
+            while (next < completed.size() && completed.get(next).precedes(operation)) {
+                floor = Math.max(floor, completed.get(next++).revision());
             }
             floors.put(operation.id(), floor);
         }
-        for (Operation operation : answered) {
+        for (Operation operation : completed) {
             List<Invocation> steps = Steps.of(operation.invocation());
             List<Response> responses = Steps.of(operation.response().orElseThrow());
             for (int i = 0; i < steps.size(); i++) {
@@ -98,7 +98,7 @@ final class Replay {
     private void play(Operation operation) {
         long revision = placement.revisionOf(operation);
         List<Invocation> steps = Steps.of(operation.invocation());
-        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long told))) {
+        if (!(operation.outcome() instanceof Outcome.Ok(Response response, long reported))) {
             for (Invocation step : steps) apply(step, revision);
             return;
         }
@@ -295,12 +295,12 @@ final class Replay {
      */
     private boolean isExplainedKeyByKey(
             Operation operation, Invocation.Range range, Response.Pairs pairs, long upTo) {
-        for (Map.Entry<String, Response> shown : rows.keyByKey(range, pairs).entrySet()) {
-            var get = new Invocation.Get(shown.getKey(), range.level());
+        for (Map.Entry<String, Response> returned : rows.keyByKey(range, pairs).entrySet()) {
+            var get = new Invocation.Get(returned.getKey(), range.level());
             boolean isExplained =
-                    explains(operation, get, shown.getValue())
-                            || isExplainedByUnknowns(operation, get, shown.getValue(), upTo)
-                            || isDoubtful(operation, get, shown.getValue(), upTo);
+                    explains(operation, get, returned.getValue())
+                            || isExplainedByUnknowns(operation, get, returned.getValue(), upTo)
+                            || isDoubtful(operation, get, returned.getValue(), upTo);
             if (!isExplained) return false;
         }
         return true;

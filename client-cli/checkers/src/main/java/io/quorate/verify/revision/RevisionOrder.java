@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
  *
  * <ol>
  *   <li>The revisions give one total order: no two writes share a revision, and no write has two.
- *   <li>That order agrees with real time: an operation that began after another was answered does
- *       not come before it. Reads of a lower level than linearizable are exempt.
- *   <li>A replay in that order gives the same answers as the store.
+ *   <li>That order agrees with real time: an operation that began after another completed does not
+ *       come before it. Reads of a lower level than linearizable are exempt.
+ *   <li>A replay in that order gives the same responses as the store.
  * </ol>
  *
  * Replies that show a write with an unknown outcome give it its place. A write that no reply shows
@@ -41,8 +41,8 @@ public final class RevisionOrder {
         new RealTime(history, placement, anomalies).check();
         Replay replay = new Replay(history, placement, anomalies);
         replay.run();
-        int told = Math.min(anomalies.size(), ANOMALIES_MAX);
-        Verdict verdict = Verdict.of(history.size(), anomalies.subList(0, told));
+        int reported = Math.min(anomalies.size(), ANOMALIES_MAX);
+        Verdict verdict = Verdict.of(history.size(), anomalies.subList(0, reported));
         if (replay.doubtful().isEmpty()) return verdict;
         IntervalNarrower narrowing = new IntervalNarrower(history, placement, replay.floors());
         for (String key : replay.doubtful()) {

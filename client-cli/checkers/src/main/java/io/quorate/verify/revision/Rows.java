@@ -41,7 +41,7 @@ final class Rows {
     }
 
     /**
-     * Whether the store would give this answer to a step now.
+     * Whether the store would give this response to a step now.
      *
      * @param low the least that unknown adds may have added to a counter
      * @param high the most that they may have added
@@ -80,9 +80,9 @@ final class Rows {
     }
 
     private static boolean isSum(Response response, long sum, long low, long high) {
-        return response instanceof Response.Sum(long shown)
-                && shown >= sum + low
-                && shown <= sum + high;
+        return response instanceof Response.Sum(long returned)
+                && returned >= sum + low
+                && returned <= sum + high;
     }
 
     private static boolean agree(Response.Found row, Response response) {
@@ -111,16 +111,16 @@ final class Rows {
         return end.isEmpty() ? values.tailMap(start, true) : values.subMap(start, true, end, false);
     }
 
-    /** What the answer to a range says about each key, shown or not. */
+    /** What the response to a range says about each key, returned or not. */
     Map<String, Response> keyByKey(Invocation.Range range, Response.Pairs reply) {
-        Map<String, Response> shown = new TreeMap<>();
+        Map<String, Response> returned = new TreeMap<>();
         for (String key : within(range.start(), range.end()).keySet()) {
-            shown.put(key, new Response.Absent());
+            returned.put(key, new Response.Absent());
         }
         for (Response.Pair pair : reply.pairs()) {
-            shown.put(pair.key(), new Response.Found(pair.value(), pair.modRevision()));
+            returned.put(pair.key(), new Response.Found(pair.value(), pair.modRevision()));
         }
-        return shown;
+        return returned;
     }
 
     /** Whether a condition holds or may hold: the revision of an unknown write is not known. */

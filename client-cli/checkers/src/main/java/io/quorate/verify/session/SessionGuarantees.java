@@ -18,29 +18,29 @@ import java.util.TreeMap;
  * Checks session guarantees in O(n log n). One revision counts the changes of all keys, so a
  * guarantee across keys is a comparison of two numbers. Operations with the same session number
  * form a session, and the operations of a client without one form another. "Before" means that one
- * operation was answered before the other began.
+ * operation completed before the other began.
  */
 public final class SessionGuarantees {
 
     private sealed interface Event {
 
-        record Asked(Operation operation) implements Event {}
+        record Invoked(Operation operation) implements Event {}
 
-        record Answered(Operation operation) implements Event {}
+        record Completed(Operation operation) implements Event {}
 
         record Merged(Merge merge) implements Event {}
 
         default long place() {
             return switch (this) {
-                case Asked(Operation operation) -> operation.invoked();
-                case Answered(Operation operation) -> operation.completed();
+                case Invoked(Operation operation) -> operation.invoked();
+                case Completed(Operation operation) -> operation.completed();
                 case Merged(Merge merge) -> merge.event();
             };
         }
     }
 
     /** The operations with the highest revision that a session has read and written. */
-    private static final class Met {
+    private static final class SessionState {
 
         private Optional<Operation> read = Optional.empty();
         private Optional<Operation> written = Optional.empty();
@@ -50,7 +50,7 @@ public final class SessionGuarantees {
             else read = higher(read, Optional.of(operation));
         }
 
-        void add(Met other) {
+        void add(SessionState other) {
             written = higher(written, other.written);
             read = higher(read, other.read);
         }
@@ -71,7 +71,7 @@ public final class SessionGuarantees {
         }
     }
 
-    private final Map<String, Met> sessions = new TreeMap<>();
+    private final Map<String, SessionState> sessions = new TreeMap<>();
     private final Promises promises;
     private final List<Anomaly> anomalies = new ArrayList<>();
     private long checked;
@@ -81,8 +81,8 @@ public final class SessionGuarantees {
     }
 
     /**
-     * Checks the given guarantees for all operations, whatever consistency level the reads asked
-     * for.
+     * Checks the given guarantees for all operations, whatever consistency level the reads
+     * requested.
      */
     public static Verdict check(History history, Set<Guarantee> guarantees) {
         return check(history, List.of(), Promises.ofAll(guarantees));
@@ -93,8 +93,8 @@ public final class SessionGuarantees {
         List<Event> events = new ArrayList<>();
         for (Operation operation : history.operations()) {
             if (!operation.isOk()) continue;
-            events.add(new Event.Asked(operation));
-            events.add(new Event.Answered(operation));
+            events.add(new Event.Invoked(operation));
+            events.add(new Event.Completed(operation));
         }
         for (Merge merge : merges) events.add(new Event.Merged(merge));
         events.sort(Comparator.comparingLong(Event::place));
@@ -105,8 +105,8 @@ public final class SessionGuarantees {
 
     private void happened(Event event) {
         switch (event) {
-            case Event.Asked(Operation operation) -> asked(operation);
-            case Event.Answered(Operation operation) -> session(operation).add(operation);
+            case Event.Invoked(Operation operation) -> checkInvoked(operation);
+            case Event.Completed(Operation operation) -> session(operation).add(operation);
             case Event.Merged(Merge merge) ->
                     session("session " + merge.into()).add(session("session " + merge.from()));
         }
@@ -118,15 +118,15 @@ public final class SessionGuarantees {
                 : "session " + operation.session();
     }
 
-    private Met session(Operation operation) {
+    private SessionState session(Operation operation) {
         return session(name(operation));
     }
 
-    private Met session(String name) {
-        return sessions.computeIfAbsent(name, _ -> new Met());
+    private SessionState session(String name) {
+        return sessions.computeIfAbsent(name, _ -> new SessionState());
     }
 
-    private void asked(Operation operation) {
+    private void checkInvoked(Operation operation) {
         checked++;
         for (Guarantee guarantee : Guarantee.values()) {
             if (!concerns(guarantee, operation)) continue;

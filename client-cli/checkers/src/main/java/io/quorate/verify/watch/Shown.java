@@ -22,7 +22,7 @@ public sealed interface Shown {
      * A change of one key.
      *
      * @param value empty if the key was deleted
-     * @param previous empty if there was no earlier value, or if the watcher did not ask for it
+     * @param previous empty if there was no earlier value, or if the watcher did not request it
      */
     record Event(String key, Optional<String> value, Optional<String> previous) {}
 }

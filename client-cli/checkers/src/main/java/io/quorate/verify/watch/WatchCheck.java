@@ -23,7 +23,7 @@ import java.util.TreeMap;
  *   <li>complete: every wanted change came, from the beginning to the last revision or mark;
  *   <li>resumable: all this holds across the watcher's streams, and no event is older than the
  *       requested beginning;
- *   <li>right: each event was made, is wanted, and has the previous value if the watcher asked for
+ *   <li>right: each event was made, is wanted, and has the previous value if the watcher requested
  *       it.
  * </ul>
  *
@@ -65,7 +65,7 @@ public final class WatchCheck {
         private final Watched watched;
         private final NavigableMap<Long, List<Shown.Event>> expected = new TreeMap<>();
 
-        /** All wanted changes up to this revision were shown. */
+        /** All wanted changes up to this revision were delivered. */
         private long through;
 
         private boolean hasBegun;

@@ -3,16 +3,16 @@ package io.quorate.verify.watch;
 import java.util.List;
 
 /**
- * What one watcher asked for and received, across all its streams.
+ * What one watcher requested and received, across all its streams.
  *
  * @param name of the watcher
  * @param start the first key
  * @param end the key after the last; empty: no end
- * @param from the first revision that it asked for; 0: changes from now on
+ * @param from the first revision that it requested; 0: changes from now on
  * @param floor the highest revision that was known to exist when the watch began; a watch from now
  *     on shows nothing up to it
- * @param kinds the changes that it asked for
- * @param previous whether it asked for the previous value of each change
+ * @param kinds the changes that it requested
+ * @param previous whether it requested the previous value of each change
  * @param shown in the order in which it came
  */
 public record Watched(
@@ -35,7 +35,7 @@ public record Watched(
         DELETES
     }
 
-    /** Whether a watcher asked for previous values. */
+    /** Whether a watcher requested previous values. */
     public enum Previous {
         /** It did. */
         SHOWN,
@@ -48,7 +48,7 @@ public record Watched(
         shown = List.copyOf(shown);
     }
 
-    /** Whether the watcher asked for a change. */
+    /** Whether the watcher requested a change. */
     boolean wants(Change change) {
         boolean isWantedKind =
                 switch (kinds) {
