@@ -40,7 +40,7 @@ final class ManPages {
     }
 
     private void server() throws IOException {
-        var help = (KvdCommandLine.Wish.Print) KvdCommandLine.read(List.of("--help"), Map.of());
+        var help = (KvdCommandLine.Action.Print) KvdCommandLine.read(List.of("--help"), Map.of());
         begin("kvd", "Runs one member of a Quorate cluster.");
         macro("SH DESCRIPTION");
         verbatim(help.text());
