@@ -38,28 +38,28 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.version>25</java.version>
 
-    <netty.version>4.2.18.Final</netty.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest code generator whose linux binary is published; its code runs on newer runtimes. -->
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- It may lag behind gRPC, whose binaries are published late. Its code runs on newer runtimes. -->
+    <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-grpc.version>2.34.0-alpha</opentelemetry-grpc.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.0</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.3</jackson.version>
-    <fastcsv.version>4.2.0</fastcsv.version>
+    <jackson.version>2.23.1</jackson.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <japicmp.version>0.27.0</japicmp.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <error-prone.version>2.50.0</error-prone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
