@@ -13,7 +13,7 @@
 version: "3.8"
 
 x-node: &node
-  image: quorate:${QUORATE_VERSION:-0.1.0}
+  image: quorate:${QUORATE_VERSION:-0.3.0}
   # n1 builds the image. Several builds of one tag at once can fail with "image already exists".
   pull_policy: never
   read_only: true
@@ -35,7 +35,7 @@ services:
       context: deploy
       args:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
-        VERSION: ${QUORATE_VERSION:-0.1.0}
+        VERSION: ${QUORATE_VERSION:-0.3.0}
     hostname: n1
     environment:
       <<: *environment

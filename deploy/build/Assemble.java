@@ -57,6 +57,7 @@ final class Assemble {
         var assemble = new Assemble(args[0]);
         assemble.runtime();
         assemble.libraries();
+        assemble.commit();
         assemble.files();
         assemble.completions();
         assemble.manPages();
@@ -146,6 +147,25 @@ final class Assemble {
         return file.endsWith(".so") || file.endsWith(".dll") || file.endsWith(".jnilib");
     }
 
+    /**
+     * Writes the commit, which the launchers read: {@code QUORATE_COMMIT}, or else what git says.
+     * Without both there is no such file.
+     */
+    private void commit() throws IOException, InterruptedException {
+        String commit = System.getenv().getOrDefault("QUORATE_COMMIT", "");
+        if (commit.isEmpty() && Files.exists(module.resolveSibling(".git"))) {
+            var describe =
+                    List.of("git", "describe", "--always", "--dirty", "--abbrev=12", "--exclude=*");
+            try {
+                commit = run(describe, "LC_ALL", "C").strip().lines().toList().getLast();
+            } catch (IOException noGit) {
+                System.out.println(
+                        "The distribution will not name its commit: " + noGit.getMessage());
+            }
+        }
+        if (!commit.isEmpty()) Files.writeString(home.resolve("lib/commit"), commit + "\n");
+    }
+
     private void files() throws IOException {
         Path bin = home.resolve("bin");
         Files.createDirectories(bin);
@@ -231,6 +251,9 @@ final class Assemble {
 
     private void tarball() throws IOException, InterruptedException {
         Path target = module.resolve("target");
+        try (var earlier = Files.newDirectoryStream(target, "quorate-*.tar.gz")) {
+            for (Path archive : earlier) Files.delete(archive);
+        }
         run(
                 List.of(
                         "tar",

@@ -4,6 +4,7 @@ import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
+import io.quorate.wire.BuildCommit;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
@@ -31,8 +32,11 @@ final class VersionCommand implements Callable<Integer>, SharedOption.User {
         return Optional.ofNullable(packaged).orElse("unpackaged");
     }
 
+    /** The commit goes to standard error, because scripts parse the line on standard output. */
     static void print(Streams streams) throws Streams.BrokenStream {
         streams.line("kvctl " + version());
+        streams.flush();
+        BuildCommit.current().ifPresent(hash -> streams.err().println("commit " + hash));
     }
 
     @Override
@@ -44,6 +48,7 @@ final class VersionCommand implements Callable<Integer>, SharedOption.User {
     public Integer call() throws Streams.BrokenStream {
         if (kvctl.globals().json()) {
             var json = new Json().object().field("name", "kvctl").field("version", version());
+            BuildCommit.current().ifPresent(hash -> json.field("build_commit", hash));
             kvctl.streams().line(json.end().toString());
         } else {
             print(kvctl.streams());

@@ -26,6 +26,7 @@ public final class Main {
             case KvdCommandLine.Action.Print print -> {
                 System.out.print(print.text());
                 System.out.flush();
+                System.err.print(print.note());
                 System.exit(
                         (System.out.checkError() ? ExitCode.CANNOT_START : ExitCode.DONE).code());
             }

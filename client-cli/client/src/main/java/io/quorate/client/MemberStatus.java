@@ -23,6 +23,7 @@ import java.util.List;
  *     higher one is newer, and only if these are equal that with the higher {@code lastIndex}
  * @param problems what is wrong with the member in any group or quorum keyspace, for people. Each
  *     continues a sentence that begins with its id. Only the status of group 1 has them
+ * @param buildCommit the git commit that the member was built from; empty if it is unknown
  */
 public record MemberStatus(
         String address,
@@ -45,8 +46,57 @@ public record MemberStatus(
         int clusterVersion,
         int writeQuorum,
         long lastTerm,
-        List<String> problems)
+        List<String> problems,
+        String buildCommit)
         implements CallResult {
+
+    /** The status of a member that does not name its commit. */
+    public MemberStatus(
+            String address,
+            Header header,
+            String version,
+            String engine,
+            Role role,
+            String leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            long firstIndex,
+            long journalBytes,
+            long storeBytes,
+            List<Peer> members,
+            Phase phase,
+            List<String> removedIds,
+            long compactedRevision,
+            long removedRevision,
+            int clusterVersion,
+            int writeQuorum,
+            long lastTerm,
+            List<String> problems) {
+        this(
+                address,
+                header,
+                version,
+                engine,
+                role,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                firstIndex,
+                journalBytes,
+                storeBytes,
+                members,
+                phase,
+                removedIds,
+                compactedRevision,
+                removedRevision,
+                clusterVersion,
+                writeQuorum,
+                lastTerm,
+                problems,
+                "");
+    }
 
     /** The status of a member that names neither its last term nor its problems. */
     public MemberStatus(

@@ -210,7 +210,8 @@ final class Wire {
                 Math.max(response.getClusterVersion(), 1),
                 response.getWriteQuorum(),
                 response.getLastTerm(),
-                List.copyOf(response.getProblemsList()));
+                List.copyOf(response.getProblemsList()),
+                response.getBuildCommit());
     }
 
     static MemberStatus.Role role(io.quorate.v1.Role role) {

@@ -14,8 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 @Command(
         name = "status",
@@ -77,9 +80,29 @@ public final class StatusCommand extends Subcommand {
     private static void print(MemberStatuses cluster, List<GroupView> groups, Streams streams)
             throws IOException {
         table(cluster).print(streams);
+        if (streams.outIsTerminal()) printBuildCommits(cluster, streams);
         if (groups.size() <= 1) return;
         streams.line("");
         GroupView.print(groups, streams);
+    }
+
+    /** Only for people: scripts parse the table, and have {@code build_commit} in the JSON. */
+    private static void printBuildCommits(MemberStatuses cluster, Streams streams)
+            throws IOException {
+        Map<String, StringJoiner> members = new LinkedHashMap<>();
+        for (Row one : cluster.rows()) {
+            one.status()
+                    .filter(status -> !status.buildCommit().isEmpty())
+                    .ifPresent(
+                            status ->
+                                    members.computeIfAbsent(
+                                                    status.buildCommit(),
+                                                    _ -> new StringJoiner(", "))
+                                            .add(status.header().node()));
+        }
+        for (var commit : members.entrySet()) {
+            streams.line("Built from commit " + commit.getKey() + ": " + commit.getValue());
+        }
     }
 
     public static Table table(MemberStatuses cluster) {
@@ -158,5 +181,6 @@ public final class StatusCommand extends Subcommand {
                     .end();
         }
         json.endList().header(status.header());
+        if (!status.buildCommit().isEmpty()) json.field("build_commit", status.buildCommit());
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.v1.MembershipPhase;
 import io.quorate.v1.Role;
 import io.quorate.v1.Standing;
 import io.quorate.v1.StatusResponse;
+import io.quorate.wire.BuildCommit;
 
 /** Builds the status response, which describes this node and its cluster. */
 final class StatusBuilder {
@@ -50,6 +51,7 @@ final class StatusBuilder {
                 StatusResponse.newBuilder()
                         .setHeader(headers.ofRead(standing, ReplicaInput.ReadLevel.EVENTUAL))
                         .setVersion(self.version())
+                        .setBuildCommit(BuildCommit.current().orElse(""))
                         .setEngine(group.engine().word())
                         .setRole(role(engine.role()))
                         .setLeader(engine.leader().map(NodeId::name).orElse(""))

@@ -38,8 +38,16 @@ public final class KvdCommandLine {
         /** Make the node, while it is down, the only member, then exit. */
         record MakeSoleSurvivor(KvdConfig config) implements Action {}
 
-        /** Print this on standard output, and exit with {@code ExitCode.DONE}. */
-        record Print(String text) implements Action {}
+        /**
+         * Print the text on standard output, and exit with {@code ExitCode.DONE}.
+         *
+         * @param note for standard error, where it does not disturb a script that reads the text
+         */
+        record Print(String text, String note) implements Action {
+            Print(String text) {
+                this(text, "");
+            }
+        }
 
         /** Print this on standard error, and exit with {@code ExitCode.USAGE}. */
         record UsageError(List<String> problems) implements Action {
@@ -71,7 +79,7 @@ public final class KvdCommandLine {
             return new Action.Print(command.getUsageMessage(CommandLine.Help.Ansi.OFF));
         }
         if (flags.isVersionHelpRequested()) {
-            return new Action.Print("kvd " + KvdVersion.current() + "\n");
+            return new Action.Print("kvd " + KvdVersion.current() + "\n", KvdVersion.commitLine());
         }
         List<String> problems = repeatedFlags(flags);
         Map<Setting, RawSetting> given = mergeSettings(flags, environment, problems);

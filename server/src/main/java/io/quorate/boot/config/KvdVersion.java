@@ -1,5 +1,7 @@
 package io.quorate.boot.config;
 
+import io.quorate.wire.BuildCommit;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,7 +15,12 @@ public final class KvdVersion {
 
     private KvdVersion() {}
 
-    /** The version in the jar, as in {@code 0.1.0}; {@code development} outside of a jar. */
+    /** The commit as {@code --version} shows it, with its line's end. Empty if it is unknown. */
+    static String commitLine() {
+        return BuildCommit.current().map(hash -> "commit " + hash + "\n").orElse("");
+    }
+
+    /** The version in the jar, as in {@code 0.3.0}; {@code development} outside of a jar. */
     public static String current() {
         try (InputStream in = KvdVersion.class.getResourceAsStream(POM_PROPERTIES)) {
             if (in == null) return "development";

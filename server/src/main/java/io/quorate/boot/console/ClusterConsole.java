@@ -185,6 +185,7 @@ public final class ClusterConsole implements Console {
                 .field("phase", status.phase())
                 .field("writeQuorum", status.writeQuorum())
                 .field("version", status.version())
+                .field("buildCommit", status.buildCommit())
                 .list("problems");
         status.problems().forEach(json::element);
         json.endList();

@@ -68,7 +68,7 @@ function memberRow(member, commit, node) {
   code.title = `${member.digest} at entry ${whole(member.applied)}`;
   digest.append(code);
   cell(row, milliseconds(member.answerMillis), "n");
-  cell(row, member.version);
+  cell(row, member.buildCommit ? `${member.version} (${member.buildCommit})` : member.version);
   return row;
 }
 

@@ -3,6 +3,8 @@ package io.quorate.deploy.install;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunsAlone;
@@ -40,6 +42,20 @@ class DistributionIT {
                         .min(Duration::compareTo)
                         .orElseThrow();
         assertTrue(best.compareTo(QUICK) < 0, () -> "kvctl version took " + best);
+    }
+
+    @Test
+    void theProgramsNameTheirCommitBesideTheLineThatScriptsParse() throws IOException {
+        Path file = Distribution.home().resolve("lib/commit");
+        String note = Files.exists(file) ? "commit " + Files.readString(file) : "";
+        for (String program : List.of("kvd", "kvctl")) {
+            Process process =
+                    new ProcessBuilder(Distribution.program(program).toString(), "--version")
+                            .start();
+            String line = new String(process.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(line.matches(program + " \\d+\\.\\d+\\.\\d+\n"), line);
+            assertEquals(note, new String(process.getErrorStream().readAllBytes(), UTF_8));
+        }
     }
 
     /** With -Xshare:on a JVM ends if it cannot use its class archive. */

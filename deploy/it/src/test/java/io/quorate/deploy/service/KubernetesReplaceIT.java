@@ -59,15 +59,18 @@ class KubernetesReplaceIT {
             repeatUntilDone(kubernetes, KUBELETS + EVICTION);
 
             String upgrade = commands("kubectl set image");
+            Matcher image = Pattern.compile("kvd=(\\S+)").matcher(upgrade);
+            assertTrue(image.find(), upgrade);
             run(
                     kubernetes,
                     "(" + upgrade + ") & while kill -0 $!; do\n" + KUBELETS + "done; wait $!");
             assertEquals(
                     """
-                    quorate-0 registry.example/quorate:0.2.0
-                    quorate-1 registry.example/quorate:0.2.0
-                    quorate-b-0 registry.example/quorate:0.2.0
-                    """,
+                    quorate-0 IMAGE
+                    quorate-1 IMAGE
+                    quorate-b-0 IMAGE
+                    """
+                            .replace("IMAGE", image.group(1)),
                     run(kubernetes, IMAGES));
         }
     }

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The commands of {@code docs/operating.md} that put a release in the place of another. */
 class UpgradeInPlaceIT {
@@ -35,16 +37,20 @@ class UpgradeInPlaceIT {
     @Timeout(300)
     void aNodeGoesOnWhileItsReleaseIsReplacedAndIsTheNewOneWhenItIsRestarted() throws IOException {
         Path opt = Distribution.freshDirectory("upgrade-in-place-opt");
-        Path old = opt.resolve("quorate-0.1.0");
+        Matcher archive =
+                Pattern.compile("(quorate-[\\d.]+)-linux-\\w+\\.tar\\.gz").matcher(recipe(opt));
+        assertTrue(archive.find(), "the page names no archive");
+        String next = archive.group(1);
+        Path old = opt.resolve("quorate-old");
         SystemCommands.run("cp", "-r", Distribution.home().toString(), old.toString());
-        Files.createSymbolicLink(opt.resolve("quorate"), Path.of("quorate-0.1.0"));
+        Files.createSymbolicLink(opt.resolve("quorate"), Path.of("quorate-old"));
         SystemCommands.run(
                 "tar",
                 "--create",
-                "--file=" + opt.resolve("quorate-0.2.0-linux-x86_64.tar.gz"),
+                "--file=" + opt.resolve(archive.group()),
                 "--directory=" + opt,
-                "--transform=s,^quorate-0.1.0,quorate-0.2.0,",
-                "quorate-0.1.0");
+                "--transform=s,^quorate-old," + next + ",",
+                "quorate-old");
 
         NodeEnvironment plain = NodeEnvironment.onLoopback();
         String fromLink = "shift; exec " + opt.resolve("quorate/bin/kvd") + " \"$@\"";
@@ -67,7 +73,7 @@ class UpgradeInPlaceIT {
             assertEquals(0, node.terminate());
             cluster.start(node);
             node.awaitReady();
-            assertEquals(opt.resolve("quorate-0.2.0"), releaseOf(node));
+            assertEquals(opt.resolve(next), releaseOf(node));
             assertEquals("meanwhile\n", cluster.kvctl(0, "get", "k").text());
         } finally {
             Distribution.deleteTree(opt);
