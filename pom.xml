@@ -37,6 +37,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <java.version>25</java.version>
+    <!-- The classifier of native artifacts. The profile aarch64 has the other. -->
+    <native.classifier>linux-x86_64</native.classifier>
 
     <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.86.0</grpc.version>
@@ -268,6 +270,17 @@
   </dependencyManagement>
 
   <profiles>
+    <profile>
+      <id>aarch64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <native.classifier>linux-aarch_64</native.classifier>
+      </properties>
+    </profile>
     <!-- What the quick tier leaves out: the format, Error Prone, slow tests and process tests. -->
     <profile>
       <id>ci</id>
@@ -469,6 +482,26 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.3</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.8,)</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Finds a JDK 25 wherever it is installed, so that plain `mvn` works on an older default JDK. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -126,7 +126,7 @@ build_if_needed() {
     built=$(find "$here/target" -maxdepth 1 -name 'quorate-*.tar.gz' -print -quit 2>/dev/null) || true
     if [[ -n $built && -x $home/bin/kvd ]]; then
         newer=$(find "$tree"/pom.xml "$tree"/*/pom.xml "$tree"/*/src/main "$here/bin" "$here/build" \
-            "$tree/client-cli/client/src/main" -type f -newer "$built" -print -quit)
+            "$tree"/client-cli/{client,checkers}/{pom.xml,src/main} -type f -newer "$built" -print -quit)
         [[ -n $newer ]] || return 0
     fi
     command -v mvn >/dev/null || fail "Maven is needed to build: apt-get install maven"

@@ -42,6 +42,18 @@
               <outputDirectory>${project.build.directory}/jars</outputDirectory>
             </configuration>
           </execution>
+          <!-- The notices and the SBOM are made from the poms beside these jars. -->
+          <execution>
+            <id>locate-jars</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputProperty>runtime.classpath</outputProperty>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- target/quorate and its .tar.gz, made with the JDK 25 that the toolchain found. -->
@@ -61,6 +73,8 @@
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>${project.basedir}/build/Assemble.java</argument>
                 <argument>${project.version}</argument>
+                <argument>${settings.localRepository}</argument>
+                <argument>${runtime.classpath}</argument>
               </arguments>
             </configuration>
           </execution>

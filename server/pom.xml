@@ -43,7 +43,7 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
+      <classifier>${native.classifier}</classifier>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>

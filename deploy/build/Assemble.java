@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -38,12 +39,7 @@ final class Assemble {
     private static final List<String> WITH_NATIVE =
             List.of("rocksdbjni-", "netty-transport-native-epoll-", "grpc-netty-shaded-");
 
-    private static final List<String> NATIVE_LIBRARIES =
-            List.of(
-                    "librocksdbjni-linux64.so",
-                    "libnetty_transport_native_epoll_x86_64.so",
-                    "libio_grpc_netty_shaded_netty_transport_native_epoll_x86_64.so");
-
+    private final Platform platform = Platform.ofHost();
     private final Path module = Path.of("").toAbsolutePath();
     private final Path jars = module.resolve("target/jars");
     private final Path home = module.resolve("target/quorate");
@@ -53,10 +49,12 @@ final class Assemble {
         this.version = version;
     }
 
+    /** The arguments are the version, Maven's local repository, and the class path in it. */
     public static void main(String[] args) throws IOException, InterruptedException {
         var assemble = new Assemble(args[0]);
         assemble.runtime();
         assemble.libraries();
+        assemble.notices(Path.of(args[1]), args[2]);
         assemble.commit();
         assemble.files();
         assemble.completions();
@@ -118,7 +116,7 @@ final class Assemble {
     }
 
     /**
-     * Copies a jar without its native libraries, and puts the one for Linux x86-64 into {@code
+     * Copies a jar without its native libraries, and puts the one for this platform into {@code
      * lib/native}. The JVM loads it from there. From a jar, each start would unpack it into {@code
      * /tmp}. RocksDB's jar has a library for each platform: 92 MB.
      */
@@ -129,7 +127,7 @@ final class Assemble {
             for (ZipEntry entry : from.stream().toList()) {
                 try (InputStream content = from.getInputStream(entry)) {
                     String file = entry.getName().substring(entry.getName().lastIndexOf('/') + 1);
-                    if (NATIVE_LIBRARIES.contains(file)) {
+                    if (platform.nativeLibraries().contains(file)) {
                         Files.copy(content, directory.resolve(file));
                     } else if (!isNative(file)) {
                         var copy = new ZipEntry(entry.getName());
@@ -145,6 +143,20 @@ final class Assemble {
 
     private static boolean isNative(String file) {
         return file.endsWith(".so") || file.endsWith(".dll") || file.endsWith(".jnilib");
+    }
+
+    /** Describes each jar in {@code lib} that is not Quorate's own. */
+    private void notices(Path repository, String classPath) throws IOException {
+        var libraries = new ArrayList<Library>();
+        for (String entry : new TreeSet<>(List.of(classPath.split(":")))) {
+            Path jar = Path.of(entry);
+            Path shipped = home.resolve("lib").resolve(jar.getFileName());
+            if (Files.exists(shipped) && !jar.getFileName().toString().startsWith("quorate-")) {
+                libraries.add(Library.read(repository, jar, shipped));
+            }
+        }
+        Files.writeString(home.resolve("THIRD-PARTY-NOTICES.txt"), Notices.of(libraries));
+        Files.writeString(home.resolve("sbom.cdx.json"), Sbom.of(version, libraries));
     }
 
     /**
@@ -178,7 +190,9 @@ final class Assemble {
         manual();
     }
 
-    /** The README, and what it links to: the pages and the protocol files. */
+    /**
+     * The pages, and the protocol files. The tree's README is about the sources, so it has its own.
+     */
     private void manual() throws IOException {
         Path tree = module.getParent();
         for (String folder : List.of("docs", "proto/src/main/protobuf/quorate/v1")) {
@@ -188,9 +202,11 @@ final class Assemble {
                 for (Path file : files.toList()) copy(file, home.resolve(tree.relativize(file)));
             }
         }
-        for (String text : List.of("README", "CHANGELOG", "ARCHITECTURE", "CONTRIBUTING")) {
+        for (String text :
+                List.of("CHANGELOG", "ARCHITECTURE", "CONTRIBUTING", "RELEASING", "SECURITY")) {
             copy(tree.resolve(text + ".md"), home.resolve(text + ".md"));
         }
+        copy(module.resolve("archive/README.md"), home.resolve("README.md"));
         copy(tree.resolve("LICENSE"), home.resolve("LICENSE"));
     }
 
@@ -259,7 +275,9 @@ final class Assemble {
                         "tar",
                         "--create",
                         "--use-compress-program=gzip -3", // half the time, and 5 percent larger
-                        "--file=" + target.resolve("quorate-" + version + "-linux-x86_64.tar.gz"),
+                        "--file="
+                                + target.resolve(
+                                        "quorate-" + version + "-" + platform.label() + ".tar.gz"),
                         "--directory=" + target,
                         "--owner=0",
                         "--group=0",

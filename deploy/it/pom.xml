@@ -107,14 +107,14 @@
                   <groupId>com.google.protobuf</groupId>
                   <artifactId>protoc</artifactId>
                   <version>${protobuf.version}</version>
-                  <classifier>linux-x86_64</classifier>
+                  <classifier>${native.classifier}</classifier>
                   <type>exe</type>
                 </artifactItem>
                 <artifactItem>
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
                   <version>${protoc-gen-grpc-java.version}</version>
-                  <classifier>linux-x86_64</classifier>
+                  <classifier>${native.classifier}</classifier>
                   <type>exe</type>
                 </artifactItem>
               </artifactItems>

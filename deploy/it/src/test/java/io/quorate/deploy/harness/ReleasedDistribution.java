@@ -106,7 +106,8 @@ public final class ReleasedDistribution {
     }
 
     private static String tool(String name) {
-        Path tool = PROTOC.resolve(name + "-linux-x86_64.exe");
+        String processor = System.getProperty("os.arch").equals("aarch64") ? "aarch_64" : "x86_64";
+        Path tool = PROTOC.resolve(name + "-linux-" + processor + ".exe");
         assertTrue(tool.toFile().setExecutable(true), tool + " cannot be run");
         return tool.toString();
     }

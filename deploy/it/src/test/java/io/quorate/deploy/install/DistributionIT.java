@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
@@ -120,6 +122,34 @@ class DistributionIT {
                         .toList();
         assertTrue(pages.size() > 10, () -> "only " + pages);
         for (Path page : pages) assertTrue(Files.exists(page), page::toString);
+    }
+
+    @Test
+    void everyScriptThatTheReadmeNamesIsThere() throws IOException {
+        Path home = Distribution.home();
+        List<Path> scripts =
+                Pattern.compile("[\\w./-]+\\.sh\\b|\\.ci/run")
+                        .matcher(Files.readString(home.resolve("README.md")))
+                        .results()
+                        .map(script -> home.resolve(script.group()))
+                        .toList();
+        assertTrue(scripts.contains(home.resolve("bin/playground.sh")), scripts::toString);
+        for (Path script : scripts) assertTrue(Files.isExecutable(script), script::toString);
+    }
+
+    @Test
+    void theNoticesAndTheSbomNameEveryLibrary() throws Exception {
+        String notices = Files.readString(Distribution.home().resolve("THIRD-PARTY-NOTICES.txt"));
+        String sbom = Files.readString(Distribution.home().resolve("sbom.cdx.json"));
+        try (var jars = Files.newDirectoryStream(Distribution.home().resolve("lib"), "*.jar")) {
+            for (Path jar : jars) {
+                String name = jar.getFileName().toString();
+                if (name.matches("quorate-.*|kvd\\.jar|kvctl\\.jar")) continue;
+                byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+                assertTrue(notices.contains(name), name);
+                assertTrue(sbom.contains(HexFormat.of().formatHex(hash)), name);
+            }
+        }
     }
 
     @Test
