@@ -322,6 +322,48 @@
         </plugins>
       </build>
     </profile>
+    <!-- All tests with new seeds, and the long campaigns that server and deploy/it add. -->
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+        <process.tags>any() | none()</process.tags>
+        <!-- Tests count up from the seed. Those of two nights are a million apart. -->
+        <maven.build.timestamp.format>yyDDDHHmmss</maven.build.timestamp.format>
+        <quorate.seed>${maven.build.timestamp}</quorate.seed>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <quorate.seed>${quorate.seed}</quorate.seed>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>print-seed</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>echo</executable>
+                  <commandlineArgs>To repeat this run: mvn clean verify -Pnightly -Dquorate.seed=${quorate.seed}</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A test that is named runs whatever its tier. -->
     <profile>
       <id>named-test</id>

@@ -120,4 +120,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- After the unit tests, one at a time: both simulators, and all planted bugs. -->
+    <profile>
+      <id>nightly</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>campaigns</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <includes>
+                    <include>**/*Campaign.java</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <sim.firstSeed>${quorate.seed}</sim.firstSeed>
+                    <sim.seeds>10000</sim.seeds>
+                    <quorum.firstSeed>${quorate.seed}</quorum.firstSeed>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>paxos-campaign</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <forkCount>1</forkCount>
+                  <includes>
+                    <include>**/SimulationCampaign.java</include>
+                  </includes>
+                  <systemPropertyVariables>
+                    <sim.firstSeed>${quorate.seed}</sim.firstSeed>
+                    <sim.seeds>10000</sim.seeds>
+                    <sim.engine>paxos</sim.engine>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

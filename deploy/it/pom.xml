@@ -131,8 +131,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <excludes>
-            <!-- Each build has one round of chaos, on containers. This one runs if it is named. -->
+            <!-- These run at night, or if they are named. The full tier has chaos on containers. -->
             <exclude>**/ChaosIT.java</exclude>
+            <exclude>**/BuilderImageIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>
@@ -177,4 +178,37 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <jit.level>4</jit.level>
+        <!-- For the clients of the hour of overload. -->
+        <jit.options>-Xmx2g -XX:MaxDirectMemorySize=10g</jit.options>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <excludes combine.self="override">
+                <exclude>**/*$*</exclude>
+              </excludes>
+              <systemPropertyVariables>
+                <quorate.seed>${quorate.seed}</quorate.seed>
+                <chaos.rounds>20</chaos.rounds>
+                <operations.seeds>20</operations.seeds>
+                <operations.steps>10</operations.steps>
+                <quorate.overload.seconds>3600</quorate.overload.seconds>
+                <quorate.overload.surge>4800</quorate.overload.surge>
+                <quorate.overload.leaderless>4</quorate.overload.leaderless>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
