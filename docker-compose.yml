@@ -1,9 +1,11 @@
-# Runs three nodes with durable volumes. Build the distribution first (mvn -q -DskipTests package), then
+# Runs three nodes with durable volumes. The host needs only Docker: a builder stage compiles Quorate,
+# unless `mvn package` has left a distribution that is up to date.
 #
-#   docker-compose up --build --detach
-#   docker-compose exec n1 kvctl put greeting 'hello, world'
+#   docker compose up --build --detach
+#   docker compose exec n1 kvctl put greeting 'hello, world'
 #
-# QUORATE_BASE replaces the base image debian:bookworm-slim. QUORATE_CLIENT_PORT_1 and
+# QUORATE_BASE and QUORATE_BUILDER replace the base image and the builder image. QUORATE_COMMIT is the
+# commit that the programs show if the builder compiles them. QUORATE_CLIENT_PORT_1 and
 # QUORATE_HTTP_PORT_1 (to _3) set other ports of the host. KVD_JAVA_OPTS gives the nodes options
 # for the JVM, such as another -Xmx. KVD_HISTORY_KEEP says how long past versions of keys stay.
 #
@@ -32,9 +34,11 @@ services:
   n1:
     <<: *node
     build:
-      context: deploy
+      context: .
       args:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
+        BUILDER: ${QUORATE_BUILDER:-maven:3.9-eclipse-temurin-25}
+        QUORATE_COMMIT: ${QUORATE_COMMIT:-}
         VERSION: ${QUORATE_VERSION:-0.3.0}
     hostname: n1
     environment:

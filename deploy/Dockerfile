@@ -1,5 +1,6 @@
 # An image with kvd and kvctl: only the distribution, which has its own Java runtime. Build it in the
-# directory deploy/, after `mvn package` has made target/quorate.
+# directory deploy/, after `mvn package` has made target/quorate. ../Dockerfile builds the same image
+# from the sources: change both alike.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 

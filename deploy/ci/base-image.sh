@@ -1,9 +1,17 @@
 #!/usr/bin/env bash
 # Makes the base image where no registry is reached: a minimal Debian by debootstrap, under the tag
 # that the Dockerfile asks for. As root, or with sudo that asks nothing. Does nothing if it is there.
+# Without a tag as its argument, it makes the builder image too, which docker-compose.yml needs.
 set -euo pipefail
 
-tag=${1:-debian:bookworm-slim}
+if (($# == 0)); then
+    bash "$0" debian:bookworm-slim
+    docker image inspect maven:3.9-eclipse-temurin-25 >/dev/null 2>&1 ||
+        "$(dirname -- "$0")/builder-image.sh"
+    exit
+fi
+
+tag=$1
 mirror=${DEBIAN_MIRROR-} # debootstrap has one of its own
 
 if docker image inspect "$tag" >/dev/null 2>&1; then exit 0; fi

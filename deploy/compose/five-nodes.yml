@@ -24,9 +24,11 @@ services:
   n1:
     <<: *node
     build:
-      context: deploy
+      context: .
       args:
         BASE: ${QUORATE_BASE:-debian:bookworm-slim}
+        BUILDER: ${QUORATE_BUILDER:-maven:3.9-eclipse-temurin-25}
+        QUORATE_COMMIT: ${QUORATE_COMMIT:-}
         VERSION: ${QUORATE_VERSION:-0.3.0}
     hostname: n1
     environment:

@@ -33,9 +33,14 @@ final class ComposeCluster implements AutoCloseable {
      * @param name distinct for each cluster of this process
      */
     ComposeCluster(String name) {
+        this(name, Image.VERSION);
+    }
+
+    /** The same, from the image of another version. */
+    ComposeCluster(String name, String version) {
         project = Image.tag().replaceFirst(":it-", "-it-") + "-" + name;
         nodes = List.of("n1", "n2", "n3");
-        environment.put("QUORATE_VERSION", Image.VERSION);
+        environment.put("QUORATE_VERSION", version);
         for (int i = 1; i <= nodes.size(); i++) {
             environment.put("QUORATE_CLIENT_PORT_" + i, Integer.toString(FreePorts.take()));
             environment.put("QUORATE_HTTP_PORT_" + i, Integer.toString(FreePorts.take()));

@@ -47,6 +47,10 @@ public final class Docker {
 
     /** Runs a command with variables added to its environment. */
     static Result run(Map<String, String> environment, List<String> command) {
+        return run(environment, command, DEADLINE);
+    }
+
+    static Result run(Map<String, String> environment, List<String> command, Duration deadline) {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         try {
@@ -55,9 +59,9 @@ public final class Docker {
             var output =
                     CompletableFuture.supplyAsync(
                             () -> read(process), Thread.ofPlatform().daemon()::start);
-            if (!process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(deadline.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError(command + " did not end in " + DEADLINE);
+                throw new AssertionError(command + " did not end in " + deadline);
             }
             return new Result(command, process.exitValue(), output.join());
         } catch (IOException cannotRun) {

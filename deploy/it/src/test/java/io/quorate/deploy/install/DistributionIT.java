@@ -184,6 +184,20 @@ class DistributionIT {
         assertEquals(1, playground.waitFor());
     }
 
+    @Test
+    void bothDockerfilesMakeTheSameImage() throws IOException {
+        String fromSources =
+                lastStage("Dockerfile")
+                        .replace("--from=builder /src/", "")
+                        .replace("COPY deploy/", "COPY ");
+        assertEquals(lastStage("deploy/Dockerfile"), fromSources);
+    }
+
+    private static String lastStage(String dockerfile) throws IOException {
+        String text = Files.readString(Distribution.project().resolve(dockerfile));
+        return text.substring(text.lastIndexOf("\nFROM "));
+    }
+
     /** docs/operating.md installs it from there. */
     @Test
     void theUnitForSystemdIsThere() throws IOException {

@@ -1,0 +1,14 @@
+#!/bin/sh
+# The builder stage of the Dockerfile: leaves the distribution in deploy/target/quorate. It keeps the
+# one that the host has built, if that runs here and no source is newer.
+set -eu
+
+home=deploy/target/quorate
+# The build writes the class archives last.
+if [ -f $home/lib/kvctl.jsa ] && $home/bin/kvd --version; then
+    newer=$(find pom.xml proto server client-cli deploy/pom.xml deploy/bin deploy/build \
+        -type f -newer $home/lib/kvctl.jsa -print -quit)
+    if [ -z "$newer" ]; then exit 0; fi
+fi
+rm -rf deploy/target
+mvn --batch-mode --no-transfer-progress -Dmaven.test.skip --projects deploy --also-make package
