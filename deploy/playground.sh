@@ -131,7 +131,7 @@ build_if_needed() {
     fi
     command -v mvn >/dev/null || fail "Maven is needed to build: apt-get install maven"
     echo "Building (mvn -Dmaven.test.skip package), about two minutes the first time..."
-    (set -o pipefail && cd -- "$tree" && mvn -B -Dmaven.test.skip package </dev/null | build_progress) ||
+    (set -o pipefail && cd -- "$tree" && mvn -B -Dmaven.test.skip -pl deploy -am package </dev/null | build_progress) ||
         fail "the build failed"
 }
 

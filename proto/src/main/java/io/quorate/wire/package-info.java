@@ -1,6 +1,7 @@
 /**
  * Conventions that client and server share besides the protocol's messages: which addresses are
- * valid, how durations are written, and which headers a call can have. This package knows neither
- * the client nor the server. Start reading at {@link io.quorate.wire.Address}.
+ * valid, how durations are written, which headers a call can have, and the commit of the build.
+ * This package knows neither the client nor the server. Start reading at {@link
+ * io.quorate.wire.Address}.
  */
 package io.quorate.wire;
